@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/text.h"
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define BLANKS " \t\r\n\f"
 
@@ -23,6 +25,7 @@ struct writer {
     bool keeps_lines;
     /* The address of <base>, or NULL. */
     char *base;
+    bool has_script;
     bool no_memory;
 };
 
@@ -111,6 +114,10 @@ static char *resolve(const char *base, const char *address)
     if (strncmp(address, "//", 2) == 0) {
         return g_strconcat("https://", address + strspn(address, "/"), NULL);
     }
+    /* Mail programs add the scheme. */
+    if (base == NULL && strncasecmp(address, "www.", strlen("www.")) == 0) {
+        return g_strconcat("http://", address, NULL);
+    }
     if (base == NULL || address[strcspn(address, ":/?#")] == ':') {
         return NULL;
     }
@@ -156,14 +163,40 @@ static bool is_named(struct slice name, const char *word)
     return is_one_of(name, (const char *const[]){word, NULL});
 }
 
-static void read_value(struct writer *writer, struct slice tag, struct slice name,
-                       struct slice value)
+/* The text of a script is kept, because it may name a link. */
+static void put_script(struct writer *writer, const char *at, const char *end)
+{
+    writer->has_script = true;
+    put(writer, " ", 1);
+    while (at < end) {
+        at = put_character(writer, at);
+    }
+    put(writer, " ", 1);
+}
+
+/* Whether the attribute names a page that a click opens, or that is shown within this one. */
+static bool is_link_attribute(struct slice tag, struct slice name)
 {
     static const char *const links[] = {"href", "xlink:href", "action", "formaction", NULL};
     /* Any other element with such an attribute can be clicked, as Outlook's v:roundrect. */
-    static const char *const loaded[] = {"link", "image", "use", "v:imagedata", NULL};
+    static const char *const loaded[] = {"link", "image", "use", "v:imagedata", "script", NULL};
+    static const char *const frames[] = {"iframe", "frame", "embed", "object", NULL};
+    if (is_one_of(tag, frames)) {
+        return is_named(name, "src") || is_named(name, "data");
+    }
+    return is_one_of(name, links) && !is_one_of(tag, loaded);
+}
+
+static void read_value(struct writer *writer, struct slice tag, struct slice name,
+                       struct slice value)
+{
+    if (slice_begins_caseless(name, "on") || is_named(name, "srcdoc") ||
+        slice_begins_caseless(value, "javascript:")) {
+        put_script(writer, value.data, (const char *)value.data + value.size);
+        return;
+    }
     const bool is_refresh = is_named(tag, "meta") && is_named(name, "content");
-    if (!is_refresh && (!is_one_of(name, links) || is_one_of(tag, loaded))) {
+    if (!is_refresh && !is_link_attribute(tag, name)) {
         return;
     }
     char *address = read_address(writer, value.data, (const char *)value.data + value.size);
@@ -232,6 +265,12 @@ static const char *read_tag(struct writer *writer, const char *at)
         put(writer, " ", 1);
     } else if (!closes && is_named(name, "style")) {
         return after_mark(at, "</style");
+    } else if (!closes && is_named(name, "script")) {
+        /* A "<" in a script begins no tag. */
+        const char *end = at[-1] != '/' ? strcasestr(at, "</script") : at;
+        end = end != NULL ? end : at + strlen(at);
+        put_script(writer, at, end);
+        return end;
     }
     if (is_named(name, "pre")) {
         writer->keeps_lines = !closes;
@@ -256,12 +295,14 @@ static const char *read_comment(struct writer *writer, const char *at)
     return after_mark(end, ">");
 }
 
-bool mime_html_text(const char *html, struct buffer *out)
+bool mime_html_text(const char *html, struct buffer *out, bool *has_script)
 {
     struct writer writer = {.out = out};
     for (const char *at = html; *at != '\0' && !writer.no_memory;) {
         if (strncmp(at, "<!--", 4) == 0) {
             at = read_comment(&writer, at + 2);
+        } else if (strncmp(at, "<![CDATA[", strlen("<![CDATA[")) == 0) {
+            at += strlen("<![CDATA[");
         } else if (*at == '<' && (g_ascii_isalpha(at[1]) || at[1] == '/' || at[1] == '!')) {
             at = read_tag(&writer, at + 1);
         } else if (strchr(BLANKS, *at) != NULL && !writer.keeps_lines) {
@@ -272,5 +313,6 @@ bool mime_html_text(const char *html, struct buffer *out)
         }
     }
     g_free(writer.base);
+    *has_script = writer.has_script;
     return !writer.no_memory;
 }

@@ -18,14 +18,10 @@
 #include "mime_outlook.h"
 #include "mime_parse.h"
 #include "mime_quote.h"
+#include "mime_source.h"
 #include "mime_text.h"
 #include "parse/charset.h"
 #include "parse/encoded_words.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-/* Where the headers of a pasted mail are looked for. */
-#define HEAD_SIZE_MAX ((size_t)256 << 10U)
 
 struct walk {
     struct mime_reading reading;
@@ -50,106 +46,6 @@ struct body {
 static struct status refuse_zip(void)
 {
     return fail_as(STATUS_INVALID, CODED_MAIL_ZIPPED());
-}
-
-/* ---- The source of a mail ---- */
-
-/* Take a line off the text, with its end. */
-static struct slice take_line(struct slice *rest)
-{
-    const char *first = rest->data;
-    const char *end = memchr(first, '\n', rest->size);
-    const size_t size = end != NULL ? (size_t)(end + 1 - first) : rest->size;
-    *rest = (struct slice){first + size, rest->size - size};
-    return (struct slice){first, size};
-}
-
-static bool begins_header(struct slice text)
-{
-    const char *line = text.data;
-    size_t name_size = 0;
-    while (name_size < text.size && (g_ascii_isalnum(line[name_size]) || line[name_size] == '-')) {
-        name_size++;
-    }
-    return name_size > 0 && name_size < text.size && line[name_size] == ':';
-}
-
-static bool is_blank(struct slice line)
-{
-    return slice_begins_caseless(line, "\r") || slice_begins_caseless(line, "\n");
-}
-
-/* Whether the text begins with a line such as "From ann@example.com Tue Jun  3 10:00:00 2025", and then a header. */
-static bool begins_mbox(struct slice text)
-{
-    if (!slice_begins_caseless(text, "From ")) {
-        return false;
-    }
-    const struct slice line = take_line(&text);
-    const char *colon = memrchr(line.data, ':', line.size);
-    return colon != NULL && g_ascii_isdigit(colon[-1]) && begins_header(text);
-}
-
-/* The first mail of an mbox (RFC 4155), or all of any other file. */
-static struct slice first_of_mbox(struct slice file)
-{
-    struct slice rest = file;
-    if (!begins_mbox(file)) {
-        return file;
-    }
-    do {
-        (void)take_line(&rest);
-    } while (rest.size > 0 && !begins_mbox(rest));
-    return (struct slice){file.data, file.size - rest.size};
-}
-
-/* Before the first blank line. */
-static bool has_header(struct slice text, const char *name)
-{
-    while (text.size > 0 && !is_blank(text)) {
-        if (slice_begins_caseless(take_line(&text), name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A header that programs write, and that no quoted block has. */
-static bool is_source_header(struct slice line)
-{
-    static const char *const names[] = {"Message-ID:",   "Received:",   "Return-Path:",
-                                        "MIME-Version:", "X-IronPort-", "Content-Type:"};
-    bool found = false;
-    for (size_t i = 0; i < COUNT(names) && !found; i++) {
-        found = slice_begins_caseless(line, names[i]);
-    }
-    return found;
-}
-
-/* Whether the bytes begin with the headers of a mail: From, and Date or Message-ID. */
-static bool is_source(struct slice bytes)
-{
-    return (begins_header(bytes) || begins_mbox(bytes)) && has_header(bytes, "From:") &&
-           (has_header(bytes, "Date:") || has_header(bytes, "Message-ID:"));
-}
-
-/* The source of a mail, without what somebody has pasted above it. Empty if the file is none. A mail that quotes
- * headers, as a bounce does, stays whole. */
-static struct slice find_source(struct slice file)
-{
-    struct slice source = {0};
-    for (struct slice rest = file; rest.size > 0 && file.size - rest.size < HEAD_SIZE_MAX;
-         (void)take_line(&rest)) {
-        if (source.size == 0 && begins_header(rest)) {
-            source = rest;
-        } else if (is_blank(rest)) {
-            source = (struct slice){0};
-        }
-        if (source.size > 0 && is_source_header(rest)) {
-            return is_source(file) ? file : source;
-        }
-    }
-    return begins_mbox(file) ? file : (struct slice){0};
 }
 
 /* ---- Headers ---- */
@@ -312,13 +208,22 @@ static void add_unread(struct mime_reading *reading, struct rpc_reported_mail *m
     }
 }
 
+/* A part without a name is called by its media type. */
+static void add_unread_part(struct body *body, GMimeObject *part, const char *format)
+{
+    const char *name = g_mime_part_get_filename(GMIME_PART(part));
+    char *type = g_mime_content_type_get_mime_type(g_mime_object_get_content_type(part));
+    add_unread(&body->walk->reading, body->mail, format, name != NULL ? name : type);
+    g_free(type);
+}
+
 static void note_container(struct body *body, GMimeObject *part, const char *name,
                            struct slice content)
 {
     char *type = g_mime_content_type_get_mime_type(g_mime_object_get_content_type(part));
     const char *format = mime_container_format(content, type, name);
     if (format != NULL) {
-        add_unread(&body->walk->reading, body->mail, format, name != NULL ? name : type);
+        add_unread_part(body, part, format);
         body->mail->cut = true;
     }
     g_free(type);
@@ -424,16 +329,29 @@ static char *replace_all(char *text, const char *pattern, const char *replacemen
     return result;
 }
 
-/* A file is opened by its name, whatever type the mail gives it. */
+/* A file is opened by its name, whatever type the mail gives it. The list ends with NULL. */
+static bool has_ending(GMimeObject *part, const char *const *endings)
+{
+    const struct slice name = slice_of(g_mime_part_get_filename(GMIME_PART(part)));
+    while (*endings != NULL && !slice_ends_caseless(name, *endings)) {
+        endings++;
+    }
+    return *endings != NULL;
+}
+
+/* A shortcut of macOS is XML, and is read like a page. */
 static bool is_page(GMimeObject *part)
 {
-    static const char *const endings[] = {".html", ".htm", ".shtml", ".xhtml", ".svg"};
-    bool found = has_type(part, "text", "html");
-    for (size_t i = 0; i < COUNT(endings) && !found; i++) {
-        found =
-            slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), endings[i]);
-    }
-    return found;
+    static const char *const endings[] = {".html", ".htm", ".shtml",  ".xhtml",
+                                          ".hta",  ".svg", ".webloc", NULL};
+    return has_type(part, "text", "html") || has_type(part, "image", "svg+xml") ||
+           has_type(part, "application", "xhtml+xml") || has_ending(part, endings);
+}
+
+/* These have a line such as "URL=https://example.com/". */
+static bool is_shortcut(GMimeObject *part)
+{
+    return has_ending(part, (const char *const[]){".url", ".website", ".desktop", ".iqy", NULL});
 }
 
 static bool is_calendar(GMimeObject *part)
@@ -449,8 +367,13 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
     char *text = decode_text(body, part, content);
     if (is_page(part)) {
         struct buffer plain = {0};
-        if (!mime_html_text(text, &plain)) {
+        bool has_script;
+        if (!mime_html_text(text, &plain, &has_script)) {
             reading->status = fail(STATUS_NO_MEMORY, "read the mail");
+        }
+        /* A browser runs the script of an attached page. No mail program runs that of a body. */
+        if (has_script && is_file) {
+            add_unread_part(body, part, "script");
         }
         g_free(text);
         text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
@@ -482,14 +405,41 @@ static bool begin_attached(struct body *body)
     return walk->number == 0 || walk->number > walk->sibling_count;
 }
 
+/* This frees `source`, which may be NULL. */
+static GMimeMessage *parse_source(struct walk *walk, GString *source)
+{
+    if (source == NULL) {
+        return NULL;
+    }
+    GMimeMessage *message = mime_parse((struct slice){source->str, source->len}, &walk->is_cut);
+    (void)g_string_free(source, TRUE);
+    return message;
+}
+
+/* Windows saves a text with a mark in front, and perhaps in UTF-16. The result may lie in `converted`. */
+static struct slice without_byte_order_mark(struct slice file, struct buffer *converted)
+{
+    if (slice_begins(file, "\xFF\xFE") || slice_begins(file, "\xFE\xFF")) {
+        const bool is_whole = charset_convert(NULL, "UTF-16", file, 0, converted) == CHARSET_WHOLE;
+        return is_whole ? buffer_slice(converted) : (struct slice){0};
+    }
+    return slice_begins(file, "\xEF\xBB\xBF") ? slice_after(file, 3) : file;
+}
+
 static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
 {
     if (body->walk->reading.count == TRIAGE_MAILS_MAX) {
         body->mail->cut = true;
         return NULL;
     }
-    return mime_container_is_compound(bytes) ? mime_outlook_parse(bytes, &body->walk->is_cut)
-                                             : mime_parse(bytes, &body->walk->is_cut);
+    if (mime_container_is_compound(bytes)) {
+        return mime_outlook_parse(bytes, &body->walk->is_cut);
+    }
+    struct buffer converted = {0};
+    const struct slice text = without_byte_order_mark(bytes, &converted);
+    GMimeMessage *message = text.size > 0 ? mime_parse(text, &body->walk->is_cut) : NULL;
+    buffer_release(&converted);
+    return message;
 }
 
 /* Outlook's formatted body is RTF. */
@@ -504,7 +454,7 @@ static bool is_mail_part(GMimeObject *part, struct slice content, bool is_file)
     return slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), ".eml") ||
            has_type(part, "message", "rfc822") || has_type(part, "message", "global") ||
            has_type(part, "text", "rfc822-headers") || mime_container_is_outlook(content) ||
-           (is_file && !is_page(part) && is_source(content));
+           (is_file && !is_page(part) && mime_source_begins(content));
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
@@ -527,7 +477,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
         g_byte_array_unref(bytes);
         return;
     }
-    const struct slice first = first_of_mbox(content);
+    const struct slice first = mime_source_first_of_mbox(content);
     GMimeMessage *message = is_mail ? parse_attached(body, first) : NULL;
     body->has_content = body->has_content || has_content;
     if (message == NULL) {
@@ -539,7 +489,8 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
         add_file(body, name, content);
     }
     if (message == NULL && content.size > 0 &&
-        (is_a(object, GMIME_TYPE_TEXT_PART) || is_page(object) || is_calendar(object))) {
+        (is_a(object, GMIME_TYPE_TEXT_PART) || is_page(object) || is_calendar(object) ||
+         is_shortcut(object))) {
         read_text(body, object, content, is_file);
     }
     g_byte_array_unref(bytes);
@@ -588,6 +539,25 @@ static void add_links_of(struct mime_reading *reading, const struct rpc_reported
     }
 }
 
+/* Read the source that the first such text has, and cut it off that text. NULL if no text has one. */
+static GMimeMessage *take_pasted(struct body *body)
+{
+    for (unsigned i = 0; i < body->texts->len; i++) {
+        char *text = body->texts->pdata[i];
+        size_t start;
+        GMimeMessage *message =
+            parse_source(body->walk, mime_source_in_text(slice_of(text), &start));
+        if (message != NULL) {
+            text[start] = '\0';
+            /* The other texts are mostly the same in another form. */
+            g_ptr_array_set_size(body->texts, (int)i + 1);
+            (void)g_ptr_array_remove_range(body->texts, 0, i);
+            return message;
+        }
+    }
+    return NULL;
+}
+
 /* A mail in plain text and in HTML quotes the same mail twice, perhaps with other links. */
 static void read_quoted(struct body *body, GMimeMessage *message)
 {
@@ -614,6 +584,35 @@ static void read_quoted(struct body *body, GMimeMessage *message)
     }
 }
 
+/* Read a pasted source as the last of the mails that the body quotes. A web mailer shows a summary above the source,
+ * which looks like one more quoted mail from the same sender; the source then takes its place. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
+static void read_pasted(struct body *body, GMimeMessage *message, unsigned depth)
+{
+    struct mime_reading *reading = &body->walk->reading;
+    const struct rpc_reported_mail above = reading->mails[reading->count - 1];
+    const struct slice from = first_address(reading, message, GMIME_ADDRESS_TYPE_FROM, "From");
+    const bool is_summary =
+        body->mail != &reading->mails[reading->count - 1] && slice_equal(above.from, from);
+    reading->count -= is_summary;
+    const size_t number = reading->count;
+    read_message(body->walk, message, &reading->mails[number - 1], depth + 1);
+    if (reading->count == number) {
+        return;
+    }
+    struct rpc_reported_mail *pasted = &reading->mails[number];
+    pasted->form = slice_of(TRIAGE_FORM_INLINE);
+    if (pasted->files.count == 0) {
+        pasted->files = body->mail->files;
+    }
+    if (is_summary) {
+        add_links_of(reading, &above, pasted);
+    }
+    for (struct rpc_reported_mail *mail = body->mail; mail < pasted; mail++) {
+        add_links_of(reading, pasted, mail);
+    }
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
 static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_reported_mail *outer,
                          unsigned depth)
@@ -636,7 +635,12 @@ static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_re
     body.texts = g_ptr_array_new_with_free_func(g_free);
     read_part(&body, g_mime_message_get_mime_part(message), depth);
     if (reading->count == count) {
+        GMimeMessage *pasted = take_pasted(&body);
         read_quoted(&body, message);
+        if (pasted != NULL) {
+            read_pasted(&body, pasted, depth);
+            g_object_unref(pasted);
+        }
     }
     g_ptr_array_unref(body.texts);
     /* The outer mail may be the bait itself, which hides its link in an attached one. */
@@ -657,9 +661,8 @@ static void read_file(struct walk *walk, struct slice file)
         copy = g_strdelimit(g_strndup(file.data, file.size), "\r", '\n');
         file = slice_of(copy);
     }
-    const struct slice first = first_of_mbox(file);
-    const struct slice source = find_source(first);
-    GMimeMessage *message = source.size > 0 ? mime_parse(source, &walk->is_cut) : NULL;
+    const struct slice first = mime_source_first_of_mbox(file);
+    GMimeMessage *message = parse_source(walk, mime_source_of_file(first));
     if (message != NULL) {
         read_message(walk, message, NULL, 0);
         g_object_unref(message);
@@ -672,21 +675,14 @@ static void read_file(struct walk *walk, struct slice file)
     g_free(copy);
 }
 
-/* Windows saves a text with a mark in front, and perhaps in UTF-16. */
 static void read_saved_file(struct walk *walk, struct slice file)
 {
-    const char *bytes = file.data;
-    if (file.size > 2 && (memcmp(bytes, "\xFF\xFE", 2) == 0 || memcmp(bytes, "\xFE\xFF", 2) == 0)) {
-        struct buffer text = {0};
-        if (charset_convert(NULL, "UTF-16", file, 0, &text) == CHARSET_WHOLE) {
-            read_file(walk, buffer_slice(&text));
-        }
-        buffer_release(&text);
-    } else if (file.size > 3 && memcmp(bytes, "\xEF\xBB\xBF", 3) == 0) {
-        read_file(walk, (struct slice){bytes + 3, file.size - 3});
-    } else if (file.size > 0) {
-        read_file(walk, file);
+    struct buffer converted = {0};
+    const struct slice text = without_byte_order_mark(file, &converted);
+    if (text.size > 0) {
+        read_file(walk, text);
     }
+    buffer_release(&converted);
 }
 
 static void read_outlook_file(struct walk *walk, struct slice file)

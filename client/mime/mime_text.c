@@ -200,10 +200,31 @@ static void take_link(void *context, struct slice link)
     g_free(plain);
 }
 
+static gboolean append_unbroken(const GMatchInfo *match, GString *out, void *context)
+{
+    (void)context;
+    char *link = g_match_info_fetch(match, 0);
+    for (const char *at = link; *at != '\0'; at++) {
+        if (strchr(" \t\r\n>", *at) == NULL || at[1] == '\0') {
+            (void)g_string_insert_c(out, -1, *at);
+        }
+    }
+    g_free(link);
+    return FALSE;
+}
+
 void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
                           const char *text)
 {
-    text_links_find(slice_of(text), &(struct link_target){reading, mail}, take_link);
+    /* RFC 3986, appendix C: a link in angle brackets may be broken across lines, here also across quoted ones. */
+    static const char broken_link[] =
+        "<https?://[^<>\\s]*+(?:\\h*+\\r?\\n[> \\t]*+[^<>\\s]++){1,40}+>";
+    GRegex *regex = g_regex_new(broken_link, G_REGEX_RAW | G_REGEX_CASELESS, 0, NULL);
+    char *unbroken = g_regex_replace_eval(regex, text, -1, 0, 0, append_unbroken, NULL, NULL);
+    text_links_find(slice_of(unbroken != NULL ? unbroken : text),
+                    &(struct link_target){reading, mail}, take_link);
+    g_free(unbroken);
+    g_regex_unref(regex);
 }
 
 void mime_text_add_carried_links(struct mime_reading *reading, struct rpc_reported_mail *mail)

@@ -187,9 +187,10 @@ static struct slice find_file(const struct rpc_reported_mail *mail, const char *
 static void note_file_links(struct answer *answer, const struct rpc_reported_mail *mail)
 {
     struct slice name =
-        find_file(mail, "pdf doc docx docm xls xlsx xlsm xlsb ppt pptx pptm rtf one odt ods odp");
+        find_file(mail, "pdf doc docx docm xls xlsx xlsm xlsb ppt pptx pptm rtf one odt ods odp "
+                        "xps mht mhtml svgz lnk js vbs wsf");
     if (name.size == 0 && mail->links.count == 0) {
-        name = find_file(mail, "png jpg jpeg gif bmp webp svg htm html shtml");
+        name = find_file(mail, "png jpg jpeg gif bmp webp svg htm html shtml url");
     }
     if (name.size > 0) {
         note_list_add(&answer->gaps.notes, answer->arena, CODED_FILE_LINKS_UNREAD(name));

@@ -399,6 +399,8 @@ struct unread {
     struct buffer names;
     size_t count;
     bool has_mbox;
+    /* The first attached page that has a script. */
+    struct slice script_name;
 };
 
 static void add_unread(struct unread *unread, const struct rpc_reported_mail *mail)
@@ -407,6 +409,10 @@ static void add_unread(struct unread *unread, const struct rpc_reported_mail *ma
     for (size_t i = 0; i < mail->unread.count; i++) {
         if (slice_equal(parts[i].format, slice_of("mbox"))) {
             unread->has_mbox = true;
+        } else if (slice_equal(parts[i].format, slice_of("script"))) {
+            if (unread->script_name.size == 0) {
+                unread->script_name = slice_cut(parts[i].name, NAME_SIZE_MAX);
+            }
         } else if (unread->count < TRIAGE_UNREAD_MAX) {
             buffer_print(&unread->names, "%s%.*s", unread->count > 0 ? ", " : "",
                          SLICE_ARG(slice_cut(parts[i].name, NAME_SIZE_MAX)));
@@ -426,6 +432,10 @@ static void note_unread(struct report *report, struct rpc_triage *out)
         const struct slice names = report_keep_text(report, &unread.names);
         note_list_add(&out->freshness.notes, &report->arena,
                       CODED_MAIL_PARTS_UNREAD(names, unread.count));
+    }
+    if (unread.script_name.size > 0) {
+        note_list_add(&out->freshness.notes, &report->arena,
+                      CODED_MAIL_SCRIPT_UNREAD(unread.script_name));
     }
     if (unread.has_mbox) {
         note_list_add(&out->freshness.notes, &report->arena, CODED_MAIL_MBOX_UNREAD());

@@ -33,7 +33,8 @@
 
 /* A part that holds the mail's content, or other mails, and was not opened. */
 struct rpc_unread_part {
-    /* "tnef", "smime", "pgp", "rpmsg", "rtf", "msg", "zip", or "mbox" for the further mails of such a file. */
+    /* "tnef", "smime", "pgp", "rpmsg", "rtf", "msg", "zip", "mbox" for the further mails of such a file, or "script"
+     * for an attached page that has one. */
     struct slice format;
     /* Its file name, or else its media type. */
     struct slice name;

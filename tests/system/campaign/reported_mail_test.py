@@ -4,7 +4,10 @@ SPDX-License-Identifier: Apache-2.0
 """
 import base64
 import hashlib
+import html
+import quopri
 import urllib.parse
+from collections.abc import Callable
 
 import pytest
 
@@ -277,3 +280,78 @@ def test_what_is_left_of_an_outlook_file_is_named(analyst: Analyst) -> None:
     check_equal("deep", [one["cut"] for one in read(analyst, packed(message(sender, [deep])))], [True] * 4)
     (mail,) = read(analyst, packed(message(sender, [{0x37010102: b"content"}] * 1100)))
     check_equal("many files", (len(mail["files"]), mail["cut"]), (32, True))
+
+
+def pasted_source(encoding: str) -> str:
+    page = f'<p>A parcel is held for you. Please settle the fee today.</p><a href="{LINK}?id=70">Pay</a>'.encode()
+    body = {"base64": base64.encodebytes, "quoted-printable": quopri.encodestring}[encoding](page).decode()
+    return ("Received: from out.parcel.test\n by mx.home.example; Tue, 14 Jan 2025 09:17:00 +0000\n"
+            'X-IronPort-AV: E=Sophos;i="6.16";\n d="scan\'208";a="4711"\nReturn-Path: <bounce@mailer.test>\n'
+            f"From: Post <{EVE}>\nTo: undisclosed-recipients:;\nSubject: {SUBJECT}\n"
+            "Date: Tue, 14 Jan 2025 09:05:00 +0000\nMessage-ID:\n <7@parcel.test>\n"
+            'Content-Type: multipart/alternative;\n boundary="b"\n\n'
+            f"--b\nContent-Type: text/html\nContent-Transfer-Encoding: {encoding}\n\n{body}\n--b--\n")
+
+
+COPIES: dict[str, Callable[[str], str]] = {
+    "unchanged": lambda text: text,
+    "quoted": lambda text: "".join(f"> {line}".rstrip() + "\n" for line in text.splitlines()),
+    "quoted twice": lambda text: "".join(f">> {line}\n" for line in text.splitlines()),
+    "double-spaced": lambda text: text.replace("\n", "\n\n"),
+    "without indentation": lambda text: text.replace("\n ", "\n"),
+    "indented": lambda text: "".join(f"    {line}\n" for line in text.splitlines()),
+    "below a summary": lambda text: f"From: Post <{EVE}>\nTo: ann@home.example\nSubject: {SUBJECT}\n\nCopy\n\n{text}",
+}
+
+
+def facts(mail: dict) -> tuple:
+    return mail["message_id"], mail["mids"], mail["sender"], mail["from"], mail["received_at"], mail["links"]
+
+
+@pytest.mark.parametrize("copy", COPIES)
+@pytest.mark.parametrize("encoding", ["base64", "quoted-printable"])
+def test_a_pasted_source_is_read_as_a_mail(analyst: Analyst, copy: str, encoding: str) -> None:
+    expected = ("7@parcel.test", ["4711"], "bounce@mailer.test", EVE, "2025-01-14T09:17:00.000Z", [f"{LINK}?id=70"])
+    text = f"Is this real?\n\n{COPIES[copy](pasted_source(encoding))}"
+    check_equal("in a file", [facts(one) for one in read(analyst, text)], [expected])
+    lines = [html.escape(line) for line in text.splitlines()]
+    for kind, body in (("plain", text), ("plain", text.replace("\n", "\r\n")), ("html", "<br>".join(lines))):
+        mails = read(analyst, source("ann@home.example", "help@home.example", "Odd", body,
+                                     Content_Type=f"text/{kind}; charset=utf-8"))
+        check_equal(f"in a report as {kind}", [(facts(one), one["recipients"]) for one in mails[1:]],
+                    [(expected, ["ann@home.example"])])
+
+
+def test_all_headers_above_a_decoded_text(analyst: Analyst) -> None:
+    for encoding in ("base64", "quoted-printable"):
+        text = (f"From: {EVE}\nSubject: {SUBJECT}\nMessage-ID: <7@parcel.test>\nContent-Type: text/html\n"
+                f"Content-Transfer-Encoding: {encoding}\n\nPay now <{LINK}?id=70>\n")
+        mails = read(analyst, source("ann@home.example", "help@home.example", "Odd", text))
+        check_equal(encoding, [(one["message_id"], one["links"]) for one in mails[1:]],
+                    [("7@parcel.test", [f"{LINK}?id=70"])])
+
+
+@pytest.mark.parametrize("name, content, has_script", [
+    ("a.svg", f'<svg><script>//<![CDATA[\nif (1<b) location = "{LINK}"; //]]></script></svg>', True),
+    ("a.svg", f"<svg onload=\"location='{LINK}'\"/>", True),
+    ("a.svg", f'<svg><script href="https://library.test/a.js"/><a href="{LINK}">Open</a></svg>', True),
+    ("a.html", f'<iframe src="{LINK}"></iframe><img src="https://logo.test/">', False),
+    ("a.htm", f"<object data={LINK}></object>", False),
+    ("a.url", f"[InternetShortcut]\r\nURL={LINK}\r\n", False),
+    ("a.webloc", f'<!DOCTYPE plist PUBLIC "x" "http://dtd.test/"><plist><string>{LINK}</string></plist>', False),
+])
+def test_an_attachment_that_opens_a_site(analyst: Analyst, name: str, content: str, has_script: bool) -> None:
+    answer = analyst.ask(with_part(EVE, f"application/octet-stream; name={name}", content.encode()), expect=1)
+    check_equal("the links", answer["mails"][0]["links"], ["https://signature.test/", LINK])
+    check_equal("the notes", [one["code"] for one in answer["freshness"].get("notes", [])],
+                ["mail_script_unread"] * has_script)
+
+
+def test_links_as_mail_programs_follow_them(analyst: Analyst) -> None:
+    for kind, body, link in (("html", '<a href="www.kit.test/a">Pay</a><script>go()</script>', "http://www.kit.test/a"),
+                             ("plain", "> Pay <https://kit.te\n> st/op\n> en> now", LINK)):
+        mail = read(analyst, source(EVE, "ann@home.example", SUBJECT, body, Content_Type=f"text/{kind}"))[0]
+        check_equal(body, (mail["links"], mail["unread"]), ([link], []))
+    wide = source(EVE, "ann@home.example", SUBJECT, LINK).encode("utf-16")
+    mails = read(analyst, with_part("ann@home.example", "application/x; name=a.eml", wide))
+    check_equal("an attached message in UTF-16", [(one["from"], one["links"]) for one in mails[1:]], [(EVE, [LINK])])
