@@ -74,15 +74,27 @@ static bool add_value(struct indicator_cells *cells, struct slice word, unsigned
 
 /* ---- Words ---- */
 
+/* The value in "C2:evil.example" or "tcp://192.0.2.1:4444". Empty if the label names a type that is not looked up. */
+static struct slice after_label(struct slice word)
+{
+    const struct slice label = slice_before_any(word, ":=");
+    const struct slice rest = slice_after(word, label.size + 1);
+    if (slice_begins_caseless(rest, "//")) {
+        const bool is_connection = is_listed(slice_strip(label, "([", ")]"), " tcp udp tls ssl ");
+        return is_connection ? slice_after(rest, 2) : (struct slice){0};
+    }
+    return label.size == 0 || indicator_type_kinds(label) != 0 ? finding_trim(rest)
+                                                               : (struct slice){0};
+}
+
 static void add_word(struct indicator_cells *cells, struct slice word, unsigned kinds)
 {
     word = finding_trim(word);
-    const struct slice label = slice_before_any(word, ":=");
     if (add_value(cells, word, kinds)) {
         return;
     }
-    if (label.size < word.size && (label.size == 0 || indicator_type_is_searchable(label))) {
-        word = finding_trim(slice_after(word, label.size + 1));
+    if (after_label(word).size > 0) {
+        word = after_label(word);
         if (add_value(cells, word, kinds)) {
             return;
         }
@@ -125,6 +137,18 @@ static void add_readings(struct indicator_cells *cells, struct slice word, unsig
         const struct slice part = slice_before_any(word, ",;|");
         add_word(cells, part, kinds);
         word = slice_after(word, part.size + 1);
+    }
+}
+
+/* Nobody defangs a word that is no indicator. So such a word is named if it gives no value, also beside one that does. */
+static void add_or_name(struct indicator_cells *cells, struct slice word, struct slice source,
+                        unsigned kinds)
+{
+    const size_t found_size = cells->found.size;
+    add_readings(cells, word, kinds);
+    if (cells->found.size == found_size && (slice_has(source, "[.]") || slice_has(source, "(.)") ||
+                                            slice_contains_caseless(source, slice_of("hxxp")))) {
+        cells->unread = source;
     }
 }
 
@@ -191,7 +215,7 @@ static void add_words(struct indicator_cells *cells, struct slice source, unsign
             cells->unread = word;
         } else if (word.size > 0 && !is_filler(word, slice_after(rest, word.size))) {
             has_word = has_word || slice_strip(word, "-=*[]{}", "").size > 0;
-            add_readings(cells, word, kinds);
+            add_or_name(cells, word, plain_text_source(&plain, word), kinds);
         }
         rest = slice_after(rest, word.size > 0 ? word.size : 1);
     }

@@ -42,6 +42,9 @@ VALUES = [
     ("hxxps://pay[.]evil[.]example/a?b=1,2", [LINK, LINK[:-2]]),
     (f'id,url\n1,"{LINK}"', [LINK]),
     ("http://a.example/,b.example", ["http://a.example/", "http://a.example/,b.example", "b.example"]),
+    ("192.0.2[.]7 C2:a[.]example Payload=hxxp://b[.]example/c filename:d.zip",
+     ["192.0.2.7", "a.example", "http://b.example/c"]),
+    ("(tcp)://192[.]0.2.7:4444 udp://a.example:53", ["192.0.2.7", "a.example"]),
     ("evil.example/a", ["http://evil.example/a", "https://evil.example/a"]),
     ("192.0.2[.]7:443 [2001:DB8::1]:80 192.0.2.8/32 198.51.100.0/24",
      ["192.0.2.7", "192.0.2.8", "198.51.100.0/24", "2001:db8::1"]),
@@ -93,6 +96,12 @@ def test_what_cannot_be_read_is_named(node: Node) -> None:
 def test_an_unread_defanged_value_is_shown_first(node: Node) -> None:
     found = look_up(node, b"a.example\n" + b"Some prose\n" * 12 + b"ev*l[.]example\n")
     check_equal("the examples", found["unread"], ["ev*l[.]example"] + ["Some prose"] * 9)
+
+
+def test_an_unread_defanged_value_is_named_beside_another(node: Node) -> None:
+    found = look_up(node, b"a[.]example and ev*l[.]example\n")
+    check_equal("both", ([one["value"] for one in found["indicators"]], found["unread"]),
+                (["a.example"], ["ev*l[.]example"]))
 
 
 def test_marked_values_are_looked_up_but_not_watched(node: Node) -> None:
