@@ -297,6 +297,13 @@ static bool is_our_host(const struct web_server *server, struct MHD_Connection *
            web_host_is_ours(&server->hosts, header, info->connect_fd);
 }
 
+/* A load balancer's check may name no host. A browser always names one, so no other site gains anything from this. */
+static bool is_health_check(struct MHD_Connection *connection, const char *path)
+{
+    return header_of(connection, MHD_HTTP_HEADER_HOST) == NULL &&
+           (strcmp(path, "/livez") == 0 || strcmp(path, "/readyz") == 0);
+}
+
 /* NULL if there is no such header. */
 static const char *bearer_of(struct MHD_Connection *connection)
 {
@@ -336,7 +343,7 @@ static unsigned check_headers(const struct web_server *server, struct MHD_Connec
                               const char *verb, const char *path, struct status *refusal)
 {
     *refusal = OK;
-    if (!is_our_host(server, connection)) {
+    if (!is_our_host(server, connection) && !is_health_check(connection, path)) {
         *refusal = fail_as(STATUS_INVALID, CODED_WEB_HOST_UNKNOWN());
         return MHD_HTTP_MISDIRECTED_REQUEST;
     }

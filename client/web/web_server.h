@@ -3,7 +3,8 @@
  *
  * A thread for each connection, and a bounded number of those. It checks what is the same for every
  * route, and hands on a whole request:
- *   - Host is a name of ours or the address that was connected to, else 421: no other site's name leads here;
+ *   - Host is a name of ours or the address that was connected to, else 421: no other site's name leads here.
+ *     Only a health check may come without a Host;
  *   - what may change something (any verb but GET and HEAD) has the Origin of our own page and JSON, else 403,
  *     or 401 if it has neither an Origin nor any credentials.
  *     With an API token it needs neither, and its cookie is ignored: no other site can make a browser send one;

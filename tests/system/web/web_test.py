@@ -100,6 +100,14 @@ def test_a_role_changes_in_an_open_session(browser: Browser, node: Node) -> None
     assert "vera to helpdesk" in node.muster("audit", "list")
 
 
+def status_without_host(browser: Browser, path: str) -> int:
+    """Ask as HAProxy's `option httpchk` does."""
+    host, _, port = browser.address.rpartition(":")
+    with ssl._create_unverified_context().wrap_socket(socket.create_connection((host, int(port)), 60)) as link:
+        link.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        return int(link.makefile("rb").readline().split()[1])
+
+
 def test_requests_from_elsewhere_are_refused(browser: Browser) -> None:
     """Nothing that changes something comes from another page, and no other site's name leads here."""
     rows = (
@@ -115,6 +123,9 @@ def test_requests_from_elsewhere_are_refused(browser: Browser) -> None:
     for what, headers, wanted in rows:
         check_equal(what, browser.call("cluster.status", **headers)[0], wanted)
     check_equal("another name reads", browser.ask("GET", "/", headers={"Host": "evil.example"})[0], 421)
+    check_equal("without a Host",
+                [status_without_host(browser, path) for path in ("/readyz", "/livez", "/metrics", "/")],
+                [200, 200, 421, 421])
     check_equal("a call by GET", browser.ask("GET", "/api/v1/call/export.pause")[0], 405)
     status, headers, _ = browser.ask("GET", "/")
     check_equal("the page", status, 200)
