@@ -17,6 +17,8 @@ trap 'rm -rf "$work"' EXIT
 corpus=${4:-$work/corpus}
 mkdir -p "$corpus" "$findings"
 
+seed_used() { sed -n 's/^INFO: Seed: //p' "$work/log"; }
+
 arguments=("$corpus")
 [ -n "${4:-}" ] || arguments+=(-seed=1 -reload=0)
 [ -d "$seeds" ] && arguments+=("$seeds")
@@ -25,9 +27,9 @@ arguments=("$corpus")
 if ! TMPDIR=$work "$target" -max_total_time="$seconds" -rss_limit_mb=2048 -timeout=10 \
     -print_final_stats=1 -artifact_prefix="$findings/$name-" "${arguments[@]}" >"$work/log" 2>&1; then
     tail -n 40 "$work/log" >&2
-    echo "$name found something; its input is $findings/$name-*" >&2
+    echo "$name found something with the seed $(seed_used); its input is $findings/$name-*" >&2
     exit 1
 fi
 runs=$(sed -n 's/^stat::number_of_executed_units: *//p' "$work/log")
 features=$(grep -oaE 'ft: [0-9]+' "$work/log" | tail -n 1 || true)
-echo "   $name: ${runs:-?} inputs, ${features:-ft: ?}"
+echo "   $name: ${runs:-?} inputs, ${features:-ft: ?} (seed $(seed_used))"

@@ -44,7 +44,7 @@ PREPARATIONS = {
 PARTS = {
     "archive": ["archive.*"],
     "browser": ["browser.*", "lint.page", "system.page", "system.guide"],
-    "explore": ["explore.*", "fuzz/explore.*"],
+    "explore": ["explore.*", "asan/explore.*", "fuzz/explore.*"],
     "fuzz": ["fuzz/fuzz.*"],
     "lives": ["site.life_*", "site.backup_li*"],
     "package": ["package.*"],

@@ -221,6 +221,10 @@ foreach(seed RANGE 2 9)
     add_python_test(explore.conservation_${seed} feed/conservation_test.py::test_power_cuts_too all - COST 150 SLOTS 2
         ENVIRONMENT MUSTER_SEED=${seed})
 endforeach()
+foreach(seed RANGE 2 6)
+    add_python_test(explore.kill_points_${seed} consensus/kill_points_test.py - all COST 160
+        ENVIRONMENT MUSTER_SEED=${seed})
+endforeach()
 
 add_check(system.fetch_libraft ci -
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/setup/fetch_libraft_test.sh ${PROJECT_SOURCE_DIR}/deploy/fetch-libraft)

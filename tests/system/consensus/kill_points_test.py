@@ -3,7 +3,7 @@
 By default a sixth of the points of each deed is tried once, at its next visit. The environment changes that:
 
     MUSTER_SHARE=N          one in N of the points; 1 is all
-    MUSTER_SEED=N           which of them; unless it is given it moves with the time
+    MUSTER_SEED=N           which of them (1); `tests/run --all explore` tries the rest, with the seeds 2 to 6
     MUSTER_WALK=N           each point in each deed that comes by it, at the visits 0, 1, 2, 4, 8 ... up to N of
                             them (40 is all), compared after each
     MUSTER_DEED=join        one deed only
@@ -27,12 +27,12 @@ import time
 from testenv.catchup import remove_backlogs
 from testenv.cluster import PASSING, Cluster, World
 from testenv.data_folder import check_lineages
+from testenv.exploration import SEED
 from testenv.fault import Mortal
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 SHARE = int(os.environ.get("MUSTER_SHARE", "6"))
-SEED = int(os.environ.get("MUSTER_SEED", time.time() / 60))
 WALK = int(os.environ.get("MUSTER_WALK", "0"))
 DEED, POINT = os.environ.get("MUSTER_DEED"), os.environ.get("MUSTER_POINT")
 

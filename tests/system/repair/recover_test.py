@@ -244,7 +244,7 @@ def damaged_files(node, path):
         file.write(data + b"x")
     check("appended" in told_of(node, path + ".bad"), "something appended is not told as such")
     with open(path + ".bad", "wb") as file:
-        file.write(os.urandom(5000))
+        file.write(random.Random(7).randbytes(5000))
     check("not a muster backup" in told_of(node, path + ".bad"), "noise is not told as such")
 
 
