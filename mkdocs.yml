@@ -66,6 +66,7 @@ nav:
           - Settings: reference/configuration.md
           - Problems: reference/problems.md
           - Refusals: reference/refusals.md
+          - Notes, caveats and findings: reference/notes.md
           - Limits: reference/limits.md
           - Glossary: reference/glossary.md
       - Searching:

@@ -3,7 +3,7 @@
  *
  *   generate.mjs c FOLDER    catalogue_rows.c, and catalogue/AREA.h for each AREA.txt
  *   generate.mjs page FILE   the page's table
- *   generate.mjs manual problem|refusal    prints the entries of that page of the manual
+ *   generate.mjs manual problem|refusal|note    prints the entries of that page of the manual
  *
  * A file is written only if it changes, so a new row recompiles only the users of its area.
  *
@@ -12,7 +12,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { manualFaults, manualPage } from './manual.mjs';
+import { isOnlyInManual, manualFaults, manualPage, notesPage } from './manual.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -52,10 +52,13 @@ function parseHole(row, declaration) {
 function readArea(area) {
   const rows = [];
   const lines = readFileSync(join(here, `${area}.txt`), 'utf8').split('\n');
-  let section;
+  let heading = {};
   for (const [index, text] of lines.entries()) {
-    section = /^# ---- (.+) ----$/.exec(text)?.[1] ?? section;
-    const place = { area, section, line: index + 1 };
+    const [, rule, title] = /^# (----|====) (.+) \1$/.exec(text) ?? [];
+    if (rule) {
+      heading = rule === '----' ? { section: title } : { noteSection: title };
+    }
+    const place = { area, ...heading, line: index + 1 };
     const [, code, holes] = /^((?:[a-z_]+\.)?[a-z0-9_]+)(?:\((.+)\))?$/.exec(text) ?? [];
     const [, key, sentence] = /^ +([a-z ]+): +(.+)$/.exec(text) ?? [];
     const row = rows.at(-1);
@@ -159,7 +162,9 @@ function check(rows, borrowed) {
     need(!seen.has(macroName(row)), row, `${seen.get(macroName(row))}.txt has this code already`);
     seen.set(macroName(row), row.area);
     need(row.code.length <= CODE_SIZE_MAX, row, 'the code is too long');
-    checkSentences(row);
+    if (!isOnlyInManual(row)) {
+      checkSentences(row);
+    }
     checkHoles(row);
     manualFaults(row, rows).forEach(fault => need(false, row, fault));
     for (const family of familiesOf(row)) {
@@ -229,7 +234,7 @@ function writePage(path, rows) {
 
 const [target, argument] = process.argv.slice(2);
 if (!argument || !['c', 'page', 'manual'].includes(target)) {
-  console.error('usage: generate.mjs c FOLDER | page FILE | manual problem|refusal');
+  console.error('usage: generate.mjs c FOLDER | page FILE | manual problem|refusal|note');
   process.exit(2);
 }
 const areas = readdirSync(here)
@@ -249,7 +254,8 @@ if (faults.size > 0) {
 }
 const sorted = [...rows, ...borrowed].sort((left, right) => (left.code < right.code ? -1 : 1));
 if (target === 'manual') {
-  console.log(manualPage(argument, sorted));
+  console.log(argument === 'note' ? notesPage(sorted) : manualPage(argument, sorted));
 } else {
-  (target === 'c' ? writeC : writePage)(argument, sorted, areas);
+  const worded = sorted.filter(row => !isOnlyInManual(row));
+  (target === 'c' ? writeC : writePage)(argument, worded, areas);
 }

@@ -1,5 +1,5 @@
 /*
- * Words the problems and refusals of the catalogue as entries of the manual, for generate.mjs.
+ * Words the problems, refusals and notes of the catalogue as entries of the manual, for generate.mjs.
  *
  * An entry's heading is exactly its code, because the web interface links there. Below it stand the message with
  * placeholders, the row's line "manual", and the remedy.
@@ -11,6 +11,33 @@ const HOLE = /\{(\w+)(?::([^{}]*))?\}/g;
 const BY_KIND = { count: 'N', number: 'N', time: 'TIME', clock: 'TIME', day: 'DATE', cause: 'REASON' };
 const BY_NAME = { other: 'NAME', feed: 'HOST' };
 
+/* The sections of notes.md in their order, each with the paragraphs that stand above its entries. */
+const NOTE_SECTIONS = {
+  'Notes on answers': [
+    `"Nothing found" can mean that there was no such mail, or that muster cannot know. When muster sees a gap that
+    affects your question, it adds a note. The web interface shows notes above the answer, and the terminal prints them
+    on standard error. In JSON they are in the list \`freshness.notes\`, or in \`notes\` for the help desk and alerts.`,
+    `A note that is marked **Incomplete** here has \`incomplete\` set, because the answer lacks something that exists.
+    It ends a CSV file with an \`ERROR\` row. The other notes help you to interpret the answer, and a CSV file from the
+    web interface has a \`NOTE\` row for each.`,
+  ],
+  'Caveats of a triage': [
+    `When a triage has assumed something, or may have missed something, its answer says so. In JSON, each caveat is a
+    \`code\` in the list \`guesses\`.`,
+  ],
+  'Mail at the edge of a campaign': [
+    'These codes of `guesses` appear only in JSON, because people see this mail as groups in the containment plan.',
+  ],
+  'Doctor: Cisco XDR': [
+    `Each finding of \`muster doctor -o json\` has a \`code\` and a \`verdict\`. What the doctor has not tried has the
+    verdict \`unknown\`, which does not affect the exit code. So have scripts test for \`warning\` and \`failure\`.`,
+  ],
+  'Doctor: the disk and files': [],
+  'Doctor: the node': [],
+  'Doctor: the cluster and its services': [],
+  'Doctor: a node that does not answer': [],
+};
+
 /* Refusals name commands without backquotes: "List them: muster case list.", "(muster status shows both)". */
 const BARE_COMMAND = /(?<=: |\(|with |use )muster(?: (?!shows |on )[\w-]+)+/g;
 
@@ -20,11 +47,26 @@ const hasEntry = row => /^(problem|refusal)\./.test(row.code) && row.code !== 'r
 const adviceNames = row => row.advice?.split(', ') ?? [];
 const rowsNamed = (name, rows) => rows.filter(({ code }) => [code, code.replace(/\..*/, '.*')].includes(name));
 
+/* A code that no program words by the catalogue, such as most findings of `muster doctor`. */
+export const isOnlyInManual = row => Boolean(row.noteSection) && !row.en && !row.ja;
+
+/* The code as a user sees it: the row finding.sync_slow is `sync-slow`, and guess_cut is `cut`. */
+function shownCode({ code }) {
+  const name = code.replace(/^(\w+\.|guess_)/, '');
+  return code.startsWith('finding.') ? name.replaceAll('_', '-') : name;
+}
+
 export function manualFaults(row, rows) {
   const unknown = adviceNames(row).filter(name => rowsNamed(name, rows).length === 0);
   const faults = unknown.map(name => `the advice ${name} is no row`);
   if (hasEntry(row) && !row.manual && !(hasWords(row.en) && hasWords(row.enHelp))) {
     faults.push('its message or remedy has no words of its own: explain it in a line "manual"');
+  }
+  if (row.noteSection && !Object.hasOwn(NOTE_SECTIONS, row.noteSection)) {
+    faults.push(`manual.mjs has no section "${row.noteSection}"`);
+  }
+  if (row.noteSection && !row.manual) {
+    faults.push(`it stands under "${row.noteSection}": explain it in a line "manual", or move it above that heading`);
   }
   return faults;
 }
@@ -76,7 +118,7 @@ function remedy(row, rows) {
 
 function entry(row, rows) {
   return [
-    `### ${row.code.split('.')[1]}`,
+    `### ${shownCode(row)}`,
     ...(hasWords(row.en) ? [wrapped(worded(row, row.en, rows), '> ')] : []),
     ...(row.manual ? [wrapped(row.manual)] : []),
     ...remedy(row, rows),
@@ -91,6 +133,15 @@ export function manualPage(family, rows) {
   const blocks = [...new Set([...main, ...listed].map(titleOf))].flatMap(title => [
     `## ${title}`,
     ...listed.filter(row => titleOf(row) === title).flatMap(row => entry(row, rows)),
+  ]);
+  return `\n${blocks.join('\n\n')}`;
+}
+
+export function notesPage(rows) {
+  const blocks = Object.entries(NOTE_SECTIONS).flatMap(([title, paragraphs]) => [
+    `## ${title}`,
+    ...paragraphs.map(paragraph => wrapped(paragraph)),
+    ...rows.filter(row => row.noteSection === title).flatMap(row => entry(row, rows)),
   ]);
   return `\n${blocks.join('\n\n')}`;
 }

@@ -29,7 +29,7 @@ add_generator(field_doc protocol docs/reference/search-fields.md)
 add_generator(page_types client client/web/page/src/wire/types.ts)
 add_generated(rpc_doc docs/reference/rpc.md $<TARGET_FILE:rpc_doc>)
 add_generated(configuration_doc docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
-foreach(family problem refusal)
+foreach(family problem refusal note)
     add_generated(${family}_doc docs/reference/${family}s.md
         ${NODE} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs manual ${family})
 endforeach()

@@ -41,6 +41,12 @@ add_check(tidy.documents_can_fail ci -
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/documents_test.sh $<TARGET_FILE:Python3::Interpreter>
         ${CMAKE_CURRENT_SOURCE_DIR}/documents.py ${PROJECT_BINARY_DIR})
 
+add_check(tidy.notes run -
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/notes.py ${PROJECT_SOURCE_DIR})
+add_check(tidy.notes_can_fail ci -
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/notes_test.sh $<TARGET_FILE:Python3::Interpreter>
+        ${CMAKE_CURRENT_SOURCE_DIR}/notes.py)
+
 add_check(tidy.terms run -
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terms.py ${PROJECT_SOURCE_DIR})
 add_check(tidy.options run -

@@ -60,6 +60,15 @@ fails generate 's/on_fire/did_fire/' 'must begin with a verb in two forms'
 fails generate 's/on_fire/did_fire/' 'the stored form cannot fill the holes'
 fails generate 's/on_fire/problem.on_fire/; s/Put it out./{node}/' 'explain it in a line "manual"'
 fails generate 's/en help: Put it out./advice: phrase.water/' 'the advice phrase.water is no row'
+fails generate '1i # ==== Notes on answers ====' 'explain it in a line "manual"'
+fails generate '1i # ==== Notes on fires ====' 'has no section "Notes on fires"'
+fails generate 's/ en:/ manual:/; / help:/d; / ja:/d' 'the English sentence is missing'
+
+# A note without words is only in the manual.
+generate '1s/.*/# ==== Notes on answers ====\non_fire\n  manual: It burns./; 2,$d'
+"$node" catalogue/generate.mjs manual note | grep -qx 'It burns.'
+fails compile 'CODED_ON_FIRE()' CODED_ON_FIRE
+generate ''
 
 # A new code rewrites the table and its own area's header, and nothing else.
 find out -type f -exec touch -d 2000-01-01 {} +
