@@ -10,7 +10,7 @@
  *                          +----------------------------------------+
  *
  * forget leads from REGISTERING, REGISTERED and DEREGISTERING to ENABLED. A note changes no state, but
- * its code, while REGISTERED, is reported (docs/developers/test-protocol.md has all of it as a table).
+ * its code, while REGISTERED, is reported (tests/unit/store/registration_states.md has all of it as a table).
  *
  * Where the appliance registers itself, `record` leads from ENABLED and FAILED straight to REGISTERED, and
  * deregistration_begin straight back to ENABLED: a person did it, and no cloud is asked. Through a connector

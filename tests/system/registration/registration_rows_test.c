@@ -1,5 +1,5 @@
 /*
- * The rows of docs/developers/test-protocol.md over the real workers, a real store, real HTTPS and the simulated
+ * The rows of tests/unit/store/registration_states.md over the real workers, a real store, real HTTPS and the simulated
  * cloud: what the cloud may answer at each step, and a leader that is killed at each step. Whatever
  * happens, the cloud's ledger shows one device for one registration.
  *

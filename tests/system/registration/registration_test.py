@@ -1,4 +1,4 @@
-"""The rows of docs/developers/test-protocol.md over real nodes:
+"""The rows of tests/unit/store/registration_states.md over real nodes:
 tokens that the cloud refuses, watching, a device that the portal
 suspends or deletes, short-lived certificates, a deregistration that is pending while its leader dies, handing over;
 and which machine may be registered. The cloud's ledger shows one device for one registration all the time.

@@ -8,7 +8,7 @@ add_unit_test(store command_test - ci)
 add_unit_test(store refusal_test run ci NEEDS store_fixture)
 add_unit_test(store registration_test run ci NEEDS store_fixture)
 target_compile_definitions(registration_test PRIVATE
-    REGISTRATION_PAGE="${PROJECT_SOURCE_DIR}/docs/developers/test-protocol.md")
+    REGISTRATION_PAGE="${CMAKE_CURRENT_SOURCE_DIR}/registration_states.md")
 add_unit_test(store recovery_test run ci NEEDS store_fixture)
 add_unit_test(store store_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store records_test run ci NEEDS store_fixture PkgConfig::LMDB)

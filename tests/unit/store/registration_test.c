@@ -1,5 +1,5 @@
 /*
- * The registration: every cell of the table in docs/developers/test-protocol.md, and what becomes of the
+ * The registration: every cell of the table in tests/unit/store/registration_states.md, and what becomes of the
  * registration's own fields.
  *
  * SPDX-License-Identifier: Apache-2.0
