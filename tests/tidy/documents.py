@@ -3,10 +3,12 @@
 
 Over every *.md file of TREE: the file and the heading that a link names, and source files in backquotes. With BUILD, a
 folder of a finished build, also the tests, and the commands of `muster` with their options; those that the programs
-themselves advise, too.
+themselves advise, too. The pages and headings that other files name must exist as well. In docs/moved.txt, each new
+address must exist, and no old one.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import collections
 import functools
 import os
 import pathlib
@@ -32,7 +34,16 @@ def anchor_of(heading: str) -> str:
 
 @functools.cache
 def anchors(page: pathlib.Path) -> frozenset[str]:
-    return frozenset(anchor_of(heading) for heading in re.findall(r"^#+ (.*)$", page.read_text(), re.M))
+    """A heading that repeats gets a number: x, x-1, x-2."""
+    prose = re.sub(r"^```.*?^```", "", page.read_text(), flags=re.M | re.S)
+    counts = collections.Counter(anchor_of(heading) for heading in re.findall(r"^#+ (.*)$", prose, re.M))
+    return frozenset(f"{anchor}-{repeat}" if repeat else anchor for anchor in counts
+                     for repeat in range(counts[anchor]))
+
+
+def exists(folder: pathlib.Path, address: str) -> bool:
+    path, _, anchor = address.partition("#")
+    return (folder / path).is_file() and (not anchor or anchor in anchors(folder / path))
 
 
 def bad_links(page: pathlib.Path, text: str) -> Iterator[str]:
@@ -45,6 +56,34 @@ def bad_links(page: pathlib.Path, text: str) -> Iterator[str]:
             yield f"links to {path}, which does not exist"
         elif anchor and anchor not in anchors(linked):
             yield f"links to {target}, which has no such heading"
+
+
+def bad_moves(docs: pathlib.Path) -> Iterator[str]:
+    lines = (docs / "moved.txt").read_text().splitlines()
+    rows = [line.split(" ") for line in lines if line and not line.startswith("#")]
+    olds = [row[0] for row in rows]
+    for old, *rest in rows:
+        page = old.partition("#")[0]
+        if len(rest) != 1:
+            yield f"must give one new address for {old}"
+        elif not exists(docs, rest[0]):
+            yield f"leads to {rest[0]}, which does not exist"
+        if exists(docs, old):
+            yield f"moves {old}, which still exists"
+        if olds.count(old) > 1:
+            yield f"moves {old} more than once"
+        if page not in olds and not exists(docs, page):
+            yield f"moves {old}, but not its page, which has gone"
+
+
+def bad_citations(tree: pathlib.Path) -> Iterator[str]:
+    """The pages that sources, scripts and tests name by their path from the top of the tree."""
+    files = [path for folder in FOLDERS.split("|") for path in sorted((tree / folder).rglob("*"))
+             if path.is_file() and path.suffix != ".md" and "node_modules" not in path.parts]
+    for path in files:
+        for address in re.findall(r"(?<![\w/-])docs/[\w./-]+\.md(?:#[\w-]+)?", path.read_text(errors="replace")):
+            if not exists(tree, address):
+                yield f"{path.relative_to(tree)} names {address}, which does not exist"
 
 
 @functools.cache
@@ -118,6 +157,9 @@ def main() -> int:
         for complaint in found:
             print(f"{page.relative_to(tree)} {complaint}", file=sys.stderr)
         complaints += len(found)
+    for complaint in [*bad_citations(tree), *(f"docs/moved.txt {one}" for one in bad_moves(tree / "docs"))]:
+        print(complaint, file=sys.stderr)
+        complaints += 1
     libraries = ("store", "protocol", "client", "server")
     for source in sorted(path for library in libraries for path in (tree / library).rglob("*.c")):
         for complaint in program.bad_commands(said_by(source)) if program is not None else ():

@@ -13,6 +13,7 @@ check() { # Expected (good, bad), what it is about, a line of a page, or of the 
     tree=$(mktemp -d)
     mkdir -p "$tree/docs" "$tree/store/include/store"
     : >"$tree/store/include/store/store.h"
+    : >"$tree/docs/moved.txt"
     printf '# Other page\n\n## The (second) heading\n' >"$tree/docs/other.md"
     printf '# Page\n\n%b\n' "$3" >"$tree/${4:-docs/page.md}"
     if "$python" "$documents" "$tree" "$build" 2>/dev/null; then found=good; else found=bad; fi
@@ -39,4 +40,21 @@ check bad 'one in a fenced block' '```sh\nmuster cluster join --nothing\n```'
 check good 'output' '```text\n    muster sees nothing\n```'
 check good 'what a program advises' '"Then `muster cluster "\n    "join`."' store/words.c
 check bad 'what a program advises in vain' '"Then `muster cluster "\n    "join --nothing`."' store/words.c
+check bad 'a comment in a block as a heading' '```sh\n# Note\n```\n[a](#note)'
+check good 'a heading that repeats' '## Page\n[a](#page-1)'
+
+other=docs/other # In two parts, or this script would itself name a page that does not exist.
+check good 'a page in a comment' "/* See $other.md#the-second-heading. */" store/words.c
+check bad 'a missing page in a comment' "/* See ${other}s.md. */" store/words.c
+check bad 'a missing heading in a comment' "/* See $other.md#the-third-heading. */" store/words.c
+
+moved=docs/moved.txt
+check good 'moves' 'old.md other.md\nold.md#a other.md#the-second-heading\nother.md#b other.md' $moved
+check bad 'a move to a missing page' 'old.md new.md' $moved
+check bad 'a move to a missing heading' 'old.md other.md#the-third-heading' $moved
+check bad 'a move to nowhere' 'old.md' $moved
+check bad 'a move of a page that exists' 'other.md other.md#the-second-heading' $moved
+check bad 'a move of a heading that exists' 'other.md#the-second-heading other.md' $moved
+check bad 'a move of a heading without its page' 'old.md#a other.md' $moved
+check bad 'two moves of one page' 'old.md other.md\nold.md other.md#the-second-heading' $moved
 [ "$failures" -eq 0 ]

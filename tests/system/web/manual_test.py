@@ -6,6 +6,7 @@ import functools
 import gzip
 import html.parser
 import http.client
+import json
 import pathlib
 import re
 import ssl
@@ -20,6 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = {f"/manual/{source.relative_to(ROOT / 'docs').with_suffix('.html')}".replace("README", "index"): source
            for source in sorted((ROOT / "docs").rglob("*.md"))
            if ROOT / "docs/developers" not in source.parents or source.name == "benchmarks.md"}
+MOVES = re.findall(r"^([^#\s]\S*) (\S+)$", (ROOT / "docs/moved.txt").read_text(), re.M)
 MARKDOWN_TAGS = set("a blockquote br code div em h1 h2 h3 h4 h5 h6 hr img li ol p pre strong table tbody td th thead "
                     "tr ul".split())
 
@@ -46,15 +48,18 @@ class Manual:
         self.address = address
         self.find = functools.cache(self.fetch)
 
-    def fetch(self, path: str) -> Document | None:
+    def read(self, path: str) -> bytes | None:
         link = http.client.HTTPSConnection(self.address, context=ssl._create_unverified_context())
         link.request("GET", path)
         answer = link.getresponse()
         data = answer.read()
         link.close()
-        if answer.status != 200:
+        return gzip.decompress(data) if answer.status == 200 else None
+
+    def fetch(self, path: str) -> Document | None:
+        content = self.read(path)
+        if content is None:
             return None
-        content = gzip.decompress(data)
         return Document(path, content.decode() if path.endswith(".html") else "")
 
     def broken(self, addresses: Iterable[str]) -> list[str]:
@@ -110,6 +115,35 @@ def test_the_pages(manual: Manual) -> None:
         rendered = re.sub(r"<pre.*?</pre>", "", article, flags=re.S)
         faults += [f"{path} shows {line}" for line in re.findall(r"^ *(?:- |1\. |\|-|```).*", rendered, re.M)]
     assert not faults, "\n".join(faults)
+
+
+def served(address: str) -> str:
+    return "/manual/" + address.replace(".md", ".html").replace("README", "index")
+
+
+def test_each_old_address_leads_to_its_new_place(manual: Manual) -> None:
+    moves = [(old, new) for old, new in MOVES if not old.startswith("developers/") or "benchmarks" in old]
+    assert ("reference/backups.md", "guides/backup.md") in moves
+    for old, new in moves:
+        path, _, anchor = served(old).partition("#")
+        document = manual.find(path)
+        notice = document and re.search(f'<p class="moved" id="{anchor or "_moved"}">(.*?)</p>', document.text, re.S)
+        assert notice, old
+        if served(new).partition("#")[0] in SOURCES:
+            assert Document(path, notice[1]).links == {served(new)}
+            assert manual.broken([served(new)]) == []
+        else:
+            assert f"<code>docs/{new}</code>" in notice[1]
+
+
+def test_the_search_has_no_old_address(manual: Manual) -> None:
+    contents = manual.find("/manual/index.html")
+    assert contents
+    index = next(address for address in contents.loads if address.endswith(".json"))
+    sections = json.loads(manual.read(index) or "")
+    found = {f"/manual/{section['path']}#{section['anchor']}".rstrip("#") for section in sections}
+    assert "/manual/guides/backup.html" in found
+    assert not found & {served(old) for old, _ in MOVES}
 
 
 def test_a_page_for_developers_is_named_but_not_served(manual: Manual) -> None:
