@@ -65,7 +65,7 @@ fails generate '1i # ==== Notes on fires ====' 'has no section "Notes on fires"'
 fails generate 's/ en:/ manual:/; / help:/d; / ja:/d' 'the English sentence is missing'
 
 # A note without words is only in the manual.
-generate '1s/.*/# ==== Notes on answers ====\non_fire\n  manual: It burns./; 2,$d'
+generate '1s/.*/# ==== Notes on answers ====\non_fire\n  manual: It burns./; 1!d'
 "$node" catalogue/generate.mjs manual note | grep -qx 'It burns.'
 fails compile 'CODED_ON_FIRE()' CODED_ON_FIRE
 generate ''

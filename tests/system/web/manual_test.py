@@ -160,6 +160,7 @@ def test_every_view_has_its_guide(manual: Manual) -> None:
     addresses = re.findall(r"'(\S+\.html\S*)'", (ROOT / "client/web/page/src/show/help.tsx").read_text())
     assert "guides/helpdesk.html" in addresses
     assert manual.broken(f"/manual/{address}" for address in addresses) == []
+    assert not {f"/manual/{address}" for address in addresses} & {served(old) for old, _ in MOVES}
 
 
 def test_every_problem_and_refusal_has_its_entry(manual: Manual) -> None:
