@@ -16,7 +16,7 @@ const NOTE_SECTIONS = {
   'Notes on answers': [
     `"Nothing found" can mean that there was no such mail, or that muster cannot know. When muster sees a gap that
     affects your question, it adds a note. The web interface shows notes above the answer, and the terminal prints them
-    on standard error. In JSON they are in the list \`freshness.notes\`, or in \`notes\` for the help desk and alerts.`,
+    on standard error. In JSON they are in the list \`freshness.notes\`, or in \`notes\` for the help desk.`,
     `A note that is marked **Incomplete** here has \`incomplete\` set, because the answer lacks something that exists.
     It ends a CSV file with an \`ERROR\` row. The other notes help you to interpret the answer, and a CSV file from the
     web interface has a \`NOTE\` row for each.`,
