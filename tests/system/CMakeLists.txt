@@ -29,7 +29,7 @@ add_generator(field_doc protocol docs/reference/search-fields.md)
 add_generator(page_types client client/web/page/src/wire/types.ts)
 add_generated(rpc_doc docs/reference/rpc.md $<TARGET_FILE:rpc_doc>)
 add_generated(configuration_doc docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
-foreach(family problem refusal)
+foreach(family problem refusal note)
     add_generated(${family}_doc docs/reference/${family}s.md
         ${NODE} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs manual ${family})
 endforeach()
@@ -219,6 +219,10 @@ add_system_test(write_gate run all COST 40)
 
 foreach(seed RANGE 2 9)
     add_python_test(explore.conservation_${seed} feed/conservation_test.py::test_power_cuts_too all - COST 150 SLOTS 2
+        ENVIRONMENT MUSTER_SEED=${seed})
+endforeach()
+foreach(seed RANGE 2 6)
+    add_python_test(explore.kill_points_${seed} consensus/kill_points_test.py - all COST 160
         ENVIRONMENT MUSTER_SEED=${seed})
 endforeach()
 
