@@ -33,6 +33,8 @@ nav:
       - For security analysts:
           - Investigate phishing: guides/investigate-phishing.md
           - Contain a campaign: guides/contain-campaign.md
+          - Keep a case: guides/cases.md
+          - Look up indicators: guides/indicators.md
           - Block a sender: guides/block-sender.md
           - Collect reported mail: guides/mailbox.md
           - Handle alerts: guides/alerts.md
@@ -40,6 +42,7 @@ nav:
           - Connect a gateway (ESA): guides/connect-esa.md
           - Connect a web proxy (WSA): guides/connect-wsa.md
           - Connect an SMA: guides/connect-sma.md
+          - Watch your appliances: guides/appliances.md
           - Import old logs: guides/import-logs.md
           - Connect Cisco XDR: guides/connect-xdr.md
           - Cisco XDR 統合ガイド: guides/connect-xdr.ja.md
@@ -47,6 +50,7 @@ nav:
           - Let Cisco XDR search: guides/relay.md
           - Load a database or SIEM: guides/database.md
       - "For administrators: operate":
+          - Run a cluster: guides/cluster.md
           - Manage users: guides/users.md
           - Sign in with LDAP: guides/directory.md
           - Set up single sign-on: guides/single-sign-on.md
@@ -61,47 +65,21 @@ nav:
           - Upgrade: guides/upgrade.md
           - Stop using muster: guides/uninstall.md
   - Reference:
-      - Look something up:
+      - Search syntax and counting: reference/search.md
+      - Log formats: reference/logs.md
+      - The web interface: reference/web.md
+      - HTTP API: reference/api.md
+      - Security model: reference/security.md
+      - Audit log and access log: reference/access-log.md
+      - Files and folders: reference/formats.md
+      - Limits: reference/limits.md
+      - Glossary: reference/glossary.md
+      - Benchmarks: developers/benchmarks.md
+      - Generated from the program:
           - Commands: reference/commands.md
           - Settings: reference/configuration.md
+          - Search fields: reference/search-fields.md
           - Problems: reference/problems.md
           - Refusals: reference/refusals.md
           - Notes, caveats and findings: reference/notes.md
-          - Limits: reference/limits.md
-          - Glossary: reference/glossary.md
-      - Searching:
-          - Search: reference/search.md
-          - Search fields: reference/search-fields.md
-          - Reports: reference/reports.md
-          - The help-desk role: reference/helpdesk.md
-          - The web interface: reference/web.md
-      - Investigating:
-          - Triage: reference/triage.md
-          - What became of a message: reference/deliveries.md
-          - Affected people: reference/affected.md
-          - Cases: reference/casebook.md
-          - The pivot menu: reference/pivot.md
-          - Blocklists and quarantines: reference/remediation.md
-          - Alerts: reference/alerts.md
-      - Appliances:
-          - Receiving logs: reference/appliances.md
-          - Log formats: reference/logs.md
-          - Logins: reference/appliance-access.md
-      - Cisco XDR:
-          - What is sent: reference/cloud.md
-          - Registration: reference/registration.md
-      - The cluster:
-          - Members: reference/cluster.md
-          - Records and retention: reference/records.md
-          - The archive: reference/archive.md
-          - Notices: reference/notices.md
-          - Files: reference/formats.md
-          - Older releases: reference/compatibility.md
-      - Security:
-          - Roles and threats: reference/security.md
-          - Users, certificates and keys: reference/access.md
-          - The access log: reference/access-log.md
-      - Scripts:
-          - HTTP API: reference/api.md
           - RPC methods and fields: reference/rpc.md
-      - Benchmarks: developers/benchmarks.md

@@ -1,5 +1,5 @@
 /*
- * Reading a reported mail (docs/reference/triage.md) with GMime. It opens no file and no
+ * Reading a reported mail (docs/guides/investigate-phishing.md) with GMime. It opens no file and no
  * connection. For one thread, of a process that may crash.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -13,8 +13,8 @@ from transcript import replay
 
 # All pages share one demo. These change what the others show, so they run last, in this order.
 LAST = ("guides/investigate-phishing", "guides/helpdesk", "guides/alerts", "guides/contain-campaign",
-        "reference/casebook", "reference/pivot", "guides/block-sender", "guides/quarantines", "reference/remediation",
-        "guides/export", "guides/import-logs", "guides/backup", "guides/retention", "guides/replace-host")
+        "guides/cases", "guides/indicators", "guides/block-sender", "guides/quarantines", "guides/export",
+        "guides/import-logs", "guides/backup", "guides/retention", "guides/replace-host")
 
 
 def all_pages() -> list[pathlib.Path]:

@@ -389,7 +389,7 @@ class Expected:
             GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
 
     def sighting(self, record: Row, omitted: tuple[str, ...]) -> Row:
-        """docs/reference/cloud.md says what is sent."""
+        """docs/guides/export.md says what is sent."""
         def sent(values: list[str]) -> list[str]:
             return [value for value in values if "internal" not in omitted or INTRANET not in value]
         listed, is_web = self.listed(record), record["kind"] == "request"

@@ -14,9 +14,9 @@ from installation import STEADY, Clock, Cluster, World, check, wait_for
 START = 1740787200  # 2025-03-01T00:00:00Z
 MAILS, REQUESTS = 480, 1440  # A day.
 WEB_DAYS = 3
-WARNING_DAYS = 7  # As docs/reference/records.md says.
+WARNING_DAYS = 7  # As docs/guides/retention.md says.
 STORE_MIB = 64
-FULL_SIZE = 0.9 * (STORE_MIB << 20)  # As docs/reference/records.md says.
+FULL_SIZE = 0.9 * (STORE_MIB << 20)  # As docs/guides/retention.md says.
 # The newest records are not compressed yet, which counts in so small a store.
 SLACK_DAYS = 3
 

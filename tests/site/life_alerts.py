@@ -1,4 +1,4 @@
-"""A watched wave (docs/reference/alerts.md) has exactly one alert for the rest of the life, open until it is done.
+"""A watched wave (docs/guides/alerts.md) has exactly one alert for the rest of the life, open until it is done.
 
 Each has a watch of its own, on its senders. Its held copies are never released.
 

@@ -1,4 +1,4 @@
-"""A contained wave (docs/reference/casebook.md): its case reports the same messages and people ever after.
+"""A contained wave (docs/guides/cases.md): its case reports the same messages and people ever after.
 
 No simulator has the gateways' quarantines, so the held copies are only planned, and nothing is blocked.
 

@@ -1,6 +1,6 @@
 """The model of a life: for each item, whether the cluster must keep it, may have deleted it, or must have.
 
-The rules are those of docs/reference/records.md. They leave muster some freedom: when it deletes, how many records a
+The rules are those of docs/guides/retention.md. They leave muster some freedom: when it deletes, how many records a
 message takes, and whose clock leads. So the model keeps bounds, and is told after each step which items are left. That
 only chooses among the outcomes that the rules allow; judge() refuses all others. What an item looks like never comes
 from muster.

@@ -1,4 +1,4 @@
-"""Phishing waves in a life, and their triage (docs/reference/triage.md), which must name exactly what is left of them.
+"""Phishing waves in a life, and their triage (docs/guides/investigate-phishing.md), which must name exactly what is left of them.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -75,7 +75,7 @@ def send_wave(site: Site, chance: random.Random) -> str:
 
 
 def people_of(items: list[Item], name: str) -> list[str]:
-    """In a list of docs/reference/affected.md."""
+    """In a list of docs/guides/investigate-phishing.md."""
     return sorted(address for item in items for address, result in results_of(message_of(item)).items()
                   if LISTS[result] == name)
 

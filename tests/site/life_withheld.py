@@ -1,4 +1,4 @@
-"""What the simulated cloud has received, against what the administrator withholds (docs/reference/cloud.md).
+"""What the simulated cloud has received, against what the administrator withholds (docs/guides/export.md).
 
 The values come from the items. A recipient of one message may be the sender of another, so each sighting is compared
 with its own message or request.

@@ -60,10 +60,10 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
         "Messages with this outcome for [the recipient you "
         "name](search.md#recipients-and-results), or else for any recipient. `partial` means "
         "delivered to only some. Mail can also be `split` (or `rewritten`), `finished`, or "
-        "[`released`, `deleted` or `removed`](deliveries.md#states). `allowed` means delivered, "
+        "[`released`, `deleted` or `removed`](search.md#states). `allowed` means delivered, "
         "`denied` rejected, and `blocked` dropped or, for mail, rejected.",
     [RECORD_KEY_DELIVERY] =
-        "Messages that were [released, removed from a mailbox or disarmed](deliveries.md), for any "
+        "Messages that were [released, removed from a mailbox or disarmed](search.md), for any "
         "recipient. `partly_released` is spam that only some have released. `to_gateway` went to "
         "a Secure Email Gateway whose message is not joined to it. `generated` is the same as "
         "`class:generated`, and `no_sender` as `sender:<>`.",
@@ -78,9 +78,9 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
     [RECORD_KEY_VERDICT] = "Messages with [this finding](logs.md#verdicts). `spf`, `dkim`, "
                            "`dmarc`, `dlp` and `sender` mean that the message failed that check. "
                            "`PermFailure` and `TempFailure` in a CEF log do not count as `dmarc`.",
-    [RECORD_KEY_CLASS] = "Records of a [class](reports.md#classes), a direction, or both. "
+    [RECORD_KEY_CLASS] = "Records of a [class](search.md#classes), a direction, or both. "
                          "`generated` is [mail that a gateway made "
-                         "itself](deliveries.md#mail-that-a-gateway-makes).",
+                         "itself](search.md#mail-that-a-gateway-makes).",
     [RECORD_KEY_THREAT] = "Messages in which a scanner found a threat of this name.",
     [RECORD_KEY_POLICY] = "Messages that this policy matched.",
     [RECORD_KEY_FILTER] = "Messages that this filter acted on.",
@@ -142,7 +142,7 @@ int main(void)
         print_description(row);
     }
     (void)printf("\n## Other names\n\n"
-                 "[Scripts](search.md#for-scripts) can give a search as pairs of a field and a "
+                 "[Scripts](api.md#searching-and-paging) can give a search as pairs of a field and a "
                  "value. Some fields have another name\n"
                  "there and in `muster report top`. Take care with `from` and `domain`, which find "
                  "less than they do in a search text.\n\n"

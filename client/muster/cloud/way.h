@@ -1,5 +1,5 @@
 /*
- * The ways in which a cluster registers, as docs/reference/registration.md has them: what each gives and needs, how it is
+ * The ways in which a cluster registers, as docs/guides/connect-xdr.md has them: what each gives and needs, how it is
  * undone, and what it was tried with.
  *
  * SPDX-License-Identifier: Apache-2.0

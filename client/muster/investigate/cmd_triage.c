@@ -1,5 +1,5 @@
 /*
- * `muster triage`: from a reported mail to its wave and its people (docs/reference/triage.md).
+ * `muster triage`: from a reported mail to its wave and its people (docs/guides/investigate-phishing.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */

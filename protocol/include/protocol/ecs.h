@@ -1,5 +1,5 @@
 /*
- * Records in the Elastic Common Schema (ECS), for dashboards and rules. docs/reference/archive.md lists
+ * Records in the Elastic Common Schema (ECS), for dashboards and rules. docs/guides/archive.md lists
  * the fields.
  *
  * SPDX-License-Identifier: Apache-2.0

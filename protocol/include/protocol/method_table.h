@@ -215,7 +215,7 @@
         "Delete an API client that is not selected.")                                              \
     ROW(RPC_RECORDS_SUBMIT, records_submit, "records.submit",                                      \
         rpc_submit, rpc_submitted, OPERATOR, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
-        "Store records for search and export. Known ones are ignored; another part of a message gets a higher revision (see records.md).")                            \
+        "Store records for search and export. Known ones are ignored; another part of a message gets a higher revision.") \
     ROW(RPC_RECORDS_IMPORTS, records_imports, "records.imports",                                   \
         rpc_import_query, rpc_imports, VIEWER, READ, NO, NO, NONE, STALE, UNLOGGED,                \
         "What each import has stored, and what a limit has refused; the newest first.")            \

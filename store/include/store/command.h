@@ -903,7 +903,7 @@ struct web_note {
     uint64_t relay_not_after_ms;
 };
 
-/* ---- The casebook (docs/reference/casebook.md) ---- */
+/* ---- The casebook (docs/guides/cases.md) ---- */
 
 #define STORE_CASES_MAX 1000           /* Including those still to be removed in the cloud. */
 #define STORE_CASE_OBSERVABLES_MAX 500 /* The cloud publishes no limit of its own. */

@@ -1,4 +1,4 @@
-"""Two voters in one data centre and the third in another, with the default timeouts, as docs/reference/cluster.md says.
+"""Two voters in one data centre and the third in another, with the default timeouts, as docs/guides/cluster.md says.
 
 With `pytest-3 -s`, it prints the figures of that page. It asserts no speed.
 

@@ -43,7 +43,7 @@ CONTEXTS = ["{}", '<a href="{}">', "<a href='{}'/>", "<a href={}>", "({})", "[{}
             "&#39;{}&#39;", "{}&#160;now", "{}&lt;br&gt;"]
 UNUSUAL = ["http://bücher.example/", "http://evil.example:080/", "http://evil.example/a&#47;b",
            "http://evil.example/?a&amp;amp;b", 'http://u:"@evil.example/']
-# As docs/reference/remediation.md of release 0.3.0 gives them.
+# As docs/guides/block-sender.md of release 0.3.0 gives them.
 OLDER = {"http://evil.example/a?b": r'(^|[\s"<>])http://evil[.]example/a[?]b($|[\s"<>])',
          "http://evil.example/?a=b+c&d": r'(^|[\s"<>])http://evil[.]example/?[?]a=b([+]|&[#]43;)c&(amp;)?d($|[\s"<>])'}
 # Of http://a.example/b, by release 0.4.0.
