@@ -1,4 +1,5 @@
-"""Phishing waves in a life, and their triage (docs/guides/investigate-phishing.md), which must name exactly what is left of them.
+"""Phishing waves in a life, and their triage (docs/guides/investigate-phishing.md), which must name exactly what is
+left of them.
 
 SPDX-License-Identifier: Apache-2.0
 """

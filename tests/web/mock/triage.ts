@@ -1,5 +1,6 @@
 /*
- * The mock's triage, as docs/guides/investigate-phishing.md describes it. Two users have clicked on the wave's link, and one has replied.
+ * The mock's triage, as docs/guides/investigate-phishing.md describes it. Two users have clicked on the wave's link,
+ * and one has replied.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

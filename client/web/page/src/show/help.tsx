@@ -25,7 +25,10 @@ const guides = {
   overview: { en: 'reference/web.html#overview' },
   alerts: { en: 'guides/alerts.html' },
   reports: { en: 'guides/report.html' },
-  messages: { en: 'guides/trace-message.html', parts: { affected: 'guides/investigate-phishing.html#who-is-affected' } },
+  messages: {
+    en: 'guides/trace-message.html',
+    parts: { affected: 'guides/investigate-phishing.html#who-is-affected' },
+  },
   triage: { en: 'guides/investigate-phishing.html' },
   quarantines: { en: 'guides/quarantines.html' },
   blocklist: { en: 'guides/block-sender.html' },
@@ -53,7 +56,10 @@ const guides = {
   },
   cloud: { en: 'guides/connect-xdr.html', ja: 'guides/connect-xdr.ja.html' },
   people: { en: 'guides/users.html' },
-  audit: { en: 'reference/access-log.html#who-changed-what-the-audit-log', parts: { access: 'reference/access-log.html' } },
+  audit: {
+    en: 'reference/access-log.html#who-changed-what-the-audit-log',
+    parts: { access: 'reference/access-log.html' },
+  },
 } satisfies Record<View, Guide>;
 
 export type SystemTab = keyof typeof guides.system.parts;
