@@ -14,5 +14,6 @@ muster:
       - --gateway=esa1=564D0A1B2C3D-FFFF
       - --timezone=Europe/Berlin
       - --keep-mail=90
+      - --keep-web=7
     # Keep muster_admin_password in a vault.
     muster_admin: ann
