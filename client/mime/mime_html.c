@@ -26,6 +26,8 @@ struct writer {
     /* The address of <base>, or NULL. */
     char *base;
     bool has_script;
+    /* The first `type` of the tag that is being read. */
+    struct slice type;
     bool no_memory;
 };
 
@@ -166,7 +168,6 @@ static bool is_named(struct slice name, const char *word)
 /* The text of a script is kept, because it may name a link. */
 static void put_script(struct writer *writer, const char *at, const char *end)
 {
-    writer->has_script = true;
     put(writer, " ", 1);
     while (at < end) {
         at = put_character(writer, at);
@@ -192,8 +193,12 @@ static void read_value(struct writer *writer, struct slice tag, struct slice nam
 {
     if (slice_begins_caseless(name, "on") || is_named(name, "srcdoc") ||
         slice_begins_caseless(value, "javascript:")) {
+        writer->has_script = true;
         put_script(writer, value.data, (const char *)value.data + value.size);
         return;
+    }
+    if (is_named(name, "type") && writer->type.data == NULL) {
+        writer->type = value;
     }
     const bool is_refresh = is_named(tag, "meta") && is_named(name, "content");
     if (!is_refresh && !is_link_attribute(tag, name)) {
@@ -254,6 +259,7 @@ static const char *read_tag(struct writer *writer, const char *at)
                                         "h2", "h3", "h4",  "pre", "blockquote", NULL};
     const bool closes = *at == '/';
     const struct slice name = {at + closes, strcspn(at + closes, BLANKS "/>")};
+    writer->type = (struct slice){0};
     for (at += closes + name.size; *at != '\0' && *at != '>';) {
         at = strchr(BLANKS "/", *at) != NULL ? at + 1 : read_attribute(writer, at, name);
     }
@@ -269,6 +275,8 @@ static const char *read_tag(struct writer *writer, const char *at)
         /* A "<" in a script begins no tag. */
         const char *end = at[-1] != '/' ? strcasestr(at, "</script") : at;
         end = end != NULL ? end : at + strlen(at);
+        /* Receipts carry their data in such an element, and a browser does not run it. */
+        writer->has_script |= !is_named(writer->type, "application/ld+json");
         put_script(writer, at, end);
         return end;
     }

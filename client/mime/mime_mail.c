@@ -351,7 +351,7 @@ static bool is_page(GMimeObject *part)
 /* These have a line such as "URL=https://example.com/". */
 static bool is_shortcut(GMimeObject *part)
 {
-    return has_ending(part, (const char *const[]){".url", ".website", ".desktop", ".iqy", NULL});
+    return has_ending(part, (const char *const[]){".url", ".website", ".desktop", NULL});
 }
 
 static bool is_calendar(GMimeObject *part)
@@ -378,6 +378,12 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
         g_free(text);
         text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
         buffer_release(&plain);
+    } else if (is_shortcut(part)) {
+        /* Only the target counts, and not the icon. A target on a file server is no link. */
+        text = replace_all(text, "(?im)^(?!\\h*URL\\h*=).*$", "");
+        if (strcasestr(text, "http") == NULL) {
+            add_unread_part(body, part, "shortcut");
+        }
     } else if (is_calendar(part)) {
         /* RFC 5545: folded lines (3.1), and escapes (3.3.11). */
         text = replace_all(replace_all(text, "\\r?\\n[ \\t]|\\\\(?=[,;])", ""), "\\\\[nN]", "\n");

@@ -87,14 +87,23 @@ static struct slice after_label(struct slice word)
                                                                : (struct slice){0};
 }
 
+/* Behind an unknown label, a name is seldom a domain: "HEUR:Trojan.Script.Generic". */
+static bool is_doubtful_name(struct slice word, struct slice value)
+{
+    const struct slice label = slice_before_any(word, ":=");
+    return label.size > 0 && !indicator_type_is_searchable(label) && !slice_has(word, "://") &&
+           finding_of(value).kind == FINDING_DOMAIN;
+}
+
 static void add_word(struct indicator_cells *cells, struct slice word, unsigned kinds)
 {
     word = finding_trim(word);
     if (add_value(cells, word, kinds)) {
         return;
     }
-    if (after_label(word).size > 0) {
-        word = after_label(word);
+    const struct slice value = after_label(word);
+    if (value.size > 0 && !is_doubtful_name(word, value)) {
+        word = value;
         if (add_value(cells, word, kinds)) {
             return;
         }
@@ -140,14 +149,16 @@ static void add_readings(struct indicator_cells *cells, struct slice word, unsig
     }
 }
 
-/* Nobody defangs a word that is no indicator. So such a word is named if it gives no value, also beside one that does. */
+/* Nobody defangs a word that is no indicator. So it counts behind any label, and is named if it gives no value. */
 static void add_or_name(struct indicator_cells *cells, struct slice word, struct slice source,
                         unsigned kinds)
 {
     const size_t found_size = cells->found.size;
     add_readings(cells, word, kinds);
-    if (cells->found.size == found_size && (slice_has(source, "[.]") || slice_has(source, "(.)") ||
-                                            slice_contains_caseless(source, slice_of("hxxp")))) {
+    if (cells->found.size == found_size &&
+        (slice_has(source, "[.]") || slice_has(source, "(.)") || slice_has(source, "xxp://") ||
+         slice_has(source, "xxps://")) &&
+        !add_value(cells, after_label(finding_trim(word)), kinds)) {
         cells->unread = source;
     }
 }

@@ -188,7 +188,7 @@ static void note_file_links(struct answer *answer, const struct rpc_reported_mai
 {
     struct slice name =
         find_file(mail, "pdf doc docx docm xls xlsx xlsm xlsb ppt pptx pptm rtf one odt ods odp "
-                        "xps mht mhtml svgz lnk js vbs wsf");
+                        "xps mht mhtml svgz lnk iqy js vbs wsf");
     if (name.size == 0 && mail->links.count == 0) {
         name = find_file(mail, "png jpg jpeg gif bmp webp svg htm html shtml url");
     }

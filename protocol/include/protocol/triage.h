@@ -34,8 +34,8 @@
 
 /* A part that holds the mail's content, or other mails, and was not opened. */
 struct rpc_unread_part {
-    /* "tnef", "smime", "pgp", "rpmsg", "rtf", "msg", "zip", "mbox" for the further mails of such a file, or "script"
-     * for an attached page that has one. */
+    /* "tnef", "smime", "pgp", "rpmsg", "rtf", "msg", "zip", "mbox" for the further mails of such a file, "script"
+     * for an attached page that has one, or "shortcut" for one that leads to no web page. */
     struct slice format;
     /* Its file name, or else its media type. */
     struct slice name;

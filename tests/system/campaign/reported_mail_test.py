@@ -337,7 +337,8 @@ def test_all_headers_above_a_decoded_text(analyst: Analyst) -> None:
     ("a.svg", f'<svg><script href="https://library.test/a.js"/><a href="{LINK}">Open</a></svg>', True),
     ("a.html", f'<iframe src="{LINK}"></iframe><img src="https://logo.test/">', False),
     ("a.htm", f"<object data={LINK}></object>", False),
-    ("a.url", f"[InternetShortcut]\r\nURL={LINK}\r\n", False),
+    ("a.url", f"[InternetShortcut]\r\nURL={LINK}\r\nIconFile=https://icon.test/a.ico\r\n", False),
+    ("a.html", f'<script type="application/ld+json">{{}}</script><a href="{LINK}">Pay</a>', False),
     ("a.webloc", f'<!DOCTYPE plist PUBLIC "x" "http://dtd.test/"><plist><string>{LINK}</string></plist>', False),
 ])
 def test_an_attachment_that_opens_a_site(analyst: Analyst, name: str, content: str, has_script: bool) -> None:
@@ -352,6 +353,10 @@ def test_links_as_mail_programs_follow_them(analyst: Analyst) -> None:
                              ("plain", "> Pay <https://kit.te\n> st/op\n> en> now", LINK)):
         mail = read(analyst, source(EVE, "ann@home.example", SUBJECT, body, Content_Type=f"text/{kind}"))[0]
         check_equal(body, (mail["links"], mail["unread"]), ([link], []))
+    share = b"[InternetShortcut]\r\nURL=file://192.0.2.9/a\r\nIconFile=https://icon.test/a.ico\r\n"
+    mail = read(analyst, with_part(EVE, "application/x; name=a.url", share))[0]
+    check_equal("a shortcut to a file server", (mail["links"], mail["unread"]),
+                (["https://signature.test/"], [{"format": "shortcut", "name": "a.url"}]))
     wide = source(EVE, "ann@home.example", SUBJECT, LINK).encode("utf-16")
     mails = read(analyst, with_part("ann@home.example", "application/x; name=a.eml", wide))
     check_equal("an attached message in UTF-16", [(one["from"], one["links"]) for one in mails[1:]], [(EVE, [LINK])])

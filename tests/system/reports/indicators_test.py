@@ -42,7 +42,7 @@ VALUES = [
     ("hxxps://pay[.]evil[.]example/a?b=1,2", [LINK, LINK[:-2]]),
     (f'id,url\n1,"{LINK}"', [LINK]),
     ("http://a.example/,b.example", ["http://a.example/", "http://a.example/,b.example", "b.example"]),
-    ("192.0.2[.]7 C2:a[.]example Payload=hxxp://b[.]example/c filename:d.zip",
+    ("192.0.2[.]7 C2:a[.]example Payload=hxxp://b[.]example/c filename:d.zip HEUR:Trojan.Win.Generic",
      ["192.0.2.7", "a.example", "http://b.example/c"]),
     ("(tcp)://192[.]0.2.7:4444 udp://a.example:53", ["192.0.2.7", "a.example"]),
     ("evil.example/a", ["http://evil.example/a", "https://evil.example/a"]),
