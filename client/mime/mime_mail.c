@@ -590,17 +590,19 @@ static void read_quoted(struct body *body, GMimeMessage *message)
     }
 }
 
-/* Read a pasted source as the last of the mails that the body quotes. A web mailer shows a summary above the source,
- * which looks like one more quoted mail from the same sender; the source then takes its place. */
+/* Read a pasted source as the last of the mails that the body quotes. A web mailer shows a summary above the source, and
+ * the reporter may have forwarded the same mail too. The source takes the place of such mails from its sender. */
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
 static void read_pasted(struct body *body, GMimeMessage *message, unsigned depth)
 {
     struct mime_reading *reading = &body->walk->reading;
-    const struct rpc_reported_mail above = reading->mails[reading->count - 1];
     const struct slice from = first_address(reading, message, GMIME_ADDRESS_TYPE_FROM, "From");
-    const bool is_summary =
-        body->mail != &reading->mails[reading->count - 1] && slice_equal(above.from, from);
-    reading->count -= is_summary;
+    struct rpc_reported_mail replaced[TRIAGE_MAILS_MAX];
+    size_t replaced_count = 0;
+    while (&reading->mails[reading->count - 1] != body->mail &&
+           slice_equal(reading->mails[reading->count - 1].from, from)) {
+        replaced[replaced_count++] = reading->mails[--reading->count];
+    }
     const size_t number = reading->count;
     read_message(body->walk, message, &reading->mails[number - 1], depth + 1);
     if (reading->count == number) {
@@ -611,8 +613,8 @@ static void read_pasted(struct body *body, GMimeMessage *message, unsigned depth
     if (pasted->files.count == 0) {
         pasted->files = body->mail->files;
     }
-    if (is_summary) {
-        add_links_of(reading, &above, pasted);
+    for (size_t i = 0; i < replaced_count; i++) {
+        add_links_of(reading, &replaced[i], pasted);
     }
     for (struct rpc_reported_mail *mail = body->mail; mail < pasted; mail++) {
         add_links_of(reading, pasted, mail);

@@ -300,7 +300,8 @@ COPIES: dict[str, Callable[[str], str]] = {
     "double-spaced": lambda text: text.replace("\n", "\n\n"),
     "without indentation": lambda text: text.replace("\n ", "\n"),
     "indented": lambda text: "".join(f"    {line}\n" for line in text.splitlines()),
-    "below a summary": lambda text: f"From: Post <{EVE}>\nTo: ann@home.example\nSubject: {SUBJECT}\n\nCopy\n\n{text}",
+    "below a forward and a summary":
+        lambda text: f"From: Post <{EVE}>\nTo: ann@home.example\nSubject: {SUBJECT}\n\nCopy\n\n" * 2 + text,
 }
 
 
