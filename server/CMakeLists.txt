@@ -163,6 +163,7 @@ add_room(server
         merge/revision_walk.c
         merge/second_copy.c
         merge/scanned_threats.c
+        merge/verdict_wait.c
         merge/zone_shift.c
         archive/archive_batch.c
         archive/archive_bulk.c

@@ -12,9 +12,9 @@
 #include "catalogue/records.h"
 #include "handlers.h"
 #include "health/arrivals.h"
-#include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "merge/second_copy.h"
+#include "merge/verdict_wait.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "retention/intake.h"
@@ -22,7 +22,6 @@
 
 /* The answer to a verdict on a file waits so long for its effect: some thousand messages. */
 #define VERDICT_WAIT_MS 5000U
-#define VERDICT_LOOK_MS 20U
 
 _Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full request");
 
@@ -39,8 +38,7 @@ struct submission {
     struct codec_list rest;
     /* The answer, while refusals are recorded or a verdict takes effect. */
     struct rpc_submitted result;
-    uv_timer_t timer;
-    uint64_t answer_at_ms;
+    struct verdict_wait verdict_wait;
 };
 
 /* The call has its answer already: why a proposal failed, or that the deadline passed. */
@@ -172,21 +170,12 @@ static struct status yield(void *context)
     return OK;
 }
 
-static void on_timer_closed(uv_handle_t *timer)
+static void on_verdicts_applied(void *context)
 {
-    call_release(timer->data);
-}
-
-static void on_timer(uv_timer_t *timer)
-{
-    struct call *call = timer->data;
+    struct call *call = context;
     const struct submission *submission = call->state;
-    if (call->daemon->phase != DAEMON_RUNNING || !daemon_leads(call->daemon) ||
-        clock_monotonic_ms() >= submission->answer_at_ms ||
-        file_verdicts_are_idle(call->daemon->file_verdicts)) {
-        call_reply(call, &submission->result);
-        uv_close((uv_handle_t *)timer, on_timer_closed);
-    }
+    call_reply(call, &submission->result);
+    call_release(call);
 }
 
 /* A search that follows the answer must not call the messages with a convicted file clean. */
@@ -204,10 +193,8 @@ static void reply_after_verdicts(struct call *call)
     }
     const uint64_t waited_ms = clock_monotonic_ms() + VERDICT_WAIT_MS;
     const uint64_t latest_ms = reads_end_at_ms(call);
-    submission->answer_at_ms = waited_ms < latest_ms ? waited_ms : latest_ms;
-    (void)uv_timer_init(call->daemon->loop, &submission->timer);
-    submission->timer.data = call;
-    (void)uv_timer_start(&submission->timer, on_timer, VERDICT_LOOK_MS, VERDICT_LOOK_MS);
+    verdict_wait_start(&submission->verdict_wait, call->daemon,
+                       waited_ms < latest_ms ? waited_ms : latest_ms, on_verdicts_applied, call);
     call_hold(call);
 }
 

@@ -477,6 +477,13 @@ static void cancel_yield(struct file_verdicts *worker)
     }
 }
 
+static bool may_work(const struct file_verdicts *worker, struct store *store, uint64_t now_ms)
+{
+    uint64_t level = 0;
+    return now_ms >= worker->table.retry_at_ms && !failed(store_level(store, &level)) &&
+           level >= MESSAGE_RECORD_LEVEL;
+}
+
 void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint64_t term,
                         uint64_t now_ms)
 {
@@ -496,9 +503,7 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
         table_clear(table);
         worker->term = term;
     }
-    uint64_t level = 0;
-    if (term == 0 || now_ms < table->retry_at_ms || failed(store_level(store, &level)) ||
-        level < MESSAGE_RECORD_LEVEL) {
+    if (term == 0 || !may_work(worker, store, now_ms)) {
         return;
     }
     if (now_ms >= table->reload_at_ms && !table->is_loading) {
@@ -526,6 +531,15 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker)
     const struct file_table *table = &worker->table;
     return worker->state == WORKER_IDLE && table->reload_at_ms != 0 && !table->needs_loading &&
            !table->is_loading && table->queued_count == 0 && table->swept == NULL;
+}
+
+bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
+                            uint64_t now_ms)
+{
+    if (worker->state != WORKER_IDLE) {
+        return worker->state == WORKER_YIELDING;
+    }
+    return !file_verdicts_are_idle(worker) && may_work(worker, store, now_ms);
 }
 
 /* ---- Mail from the archive ---- */

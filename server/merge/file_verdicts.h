@@ -7,7 +7,8 @@
  * new revision, which has the verdict and the class "threat", and which the cloud gets like any
  * other.
  *
- * The worker has no replicated state. It does two things, a bounded step in each tick:
+ * The worker has no replicated state. It does two things, a bounded step in each tick, and in each
+ * turn of the loop while an answer waits for it (verdict_wait.h):
  *
  *   load    reads the verdict records, newest first, into a table of malicious files
  *   sweep   finds the messages with one file's SHA-256, and submits a part for those whose newest
@@ -76,6 +77,11 @@ void file_verdicts_reload(struct file_verdicts *worker);
 
 /* Whether all verdicts are loaded and all files swept. */
 bool file_verdicts_are_idle(const struct file_verdicts *worker);
+
+/* Whether a step of the leader would make progress now. False while a proposal is in flight, and during the rest
+ * after a failure. */
+bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
+                            uint64_t now_ms);
 
 /* False, too, unless this node leads and has loaded the file. */
 bool file_verdicts_is_withdrawn(const struct file_verdicts *worker, struct slice sha256);

@@ -8,9 +8,12 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "file_sweep.h"
 #include "message_story.h"
+#include "node/daemon.h"
 #include "store_fixture.h"
+#include "verdict_wait.h"
 
 #define AT_MS UINT64_C(1700000000000)
 #define VERDICT "MALICIOUS W32.Test-1 (retrospective verdict)"
@@ -526,16 +529,108 @@ static void test_newest_verdict_decides(void **state)
     CHECK_U64(question.count, 1);
 }
 
+/* ---- Waiting for the effect, on a loop that has no tick ---- */
+
+struct waiter {
+    uv_loop_t loop;
+    struct daemon daemon;
+    struct verdict_wait wait;
+    bool is_done;
+};
+
+static void on_waited(void *context)
+{
+    struct waiter *waiter = context;
+    CHECK(!waiter->is_done);
+    waiter->is_done = true;
+}
+
+static struct waiter *start_waiter(uint64_t end_at_ms)
+{
+    struct waiter *waiter = arena_alloc(&node.arena, 1, sizeof *waiter);
+    CHECK(uv_loop_init(&waiter->loop) == 0);
+    waiter->daemon.loop = &waiter->loop;
+    waiter->daemon.phase = DAEMON_RUNNING;
+    waiter->daemon.store = node.fixture.store;
+    waiter->daemon.file_verdicts = node.worker;
+    waiter->daemon.event =
+        (struct consensus_event){.role = CONSENSUS_LEADER, .ready = true, .term = node.term};
+    verdict_wait_start(&waiter->wait, &waiter->daemon, end_at_ms, on_waited, waiter);
+    return waiter;
+}
+
+/* Run the loop until it would sleep. Nothing wakes it before the deadline. */
+static void run_until_asleep(struct waiter *waiter)
+{
+    size_t count = 0;
+    do {
+        (void)uv_run(&waiter->loop, UV_RUN_NOWAIT);
+        CHECK(++count < STEPS_MAX);
+    } while (!waiter->is_done && uv_backend_timeout(&waiter->loop) == 0);
+}
+
+static void test_wait_needs_no_tick(void **state)
+{
+    enum { COUNT = 2 * FILE_PARTS_MAX };
+    (void)state;
+    for (uint64_t mid = 1; mid <= COUNT; mid++) {
+        submit(delivered("A", mid, "ann@corp.test"));
+    }
+    submit(verdict(1));
+    struct waiter *waiter = start_waiter(UINT64_MAX);
+    for (run_until_asleep(waiter); !waiter->is_done; run_until_asleep(waiter)) {
+        /* The loop sleeps only while a proposal is in flight. */
+        CHECK(node.done != NULL);
+        answer(OK, apply(node.command));
+    }
+    check_count("threat", COUNT);
+    CHECK(uv_loop_close(&waiter->loop) == 0);
+}
+
+static void test_wait_ends_without_effect(void **state)
+{
+    (void)state;
+    submit(delivered("A", 1, "ann@corp.test"));
+    submit(verdict(1));
+
+    check_row("leadership is lost");
+    struct waiter *waiter = start_waiter(UINT64_MAX);
+    run_until_asleep(waiter);
+    CHECK(!waiter->is_done && node.done != NULL);
+    waiter->daemon.event.role = CONSENSUS_FOLLOWER;
+    run_until_asleep(waiter);
+    CHECK(waiter->is_done && uv_loop_close(&waiter->loop) == 0);
+
+    check_row("the deadline passes");
+    const uint64_t end_at_ms = clock_monotonic_ms() + 5;
+    waiter = start_waiter(end_at_ms);
+    (void)uv_run(&waiter->loop, UV_RUN_DEFAULT);
+    CHECK(waiter->is_done && clock_monotonic_ms() >= end_at_ms);
+    CHECK(uv_loop_close(&waiter->loop) == 0);
+
+    check_row("the worker rests after a failure, and the node stops");
+    node.now_ms = clock_monotonic_ms() + FILE_ALERT_LIFE_MS;
+    step();
+    answer(fail(STATUS_UNKNOWN, "no answer"), (struct apply_outcome){0});
+    waiter = start_waiter(UINT64_MAX);
+    run_until_asleep(waiter);
+    CHECK(!waiter->is_done && node.done == NULL);
+    waiter->daemon.phase = DAEMON_DRAINING;
+    run_until_asleep(waiter);
+    CHECK(waiter->is_done && uv_loop_close(&waiter->loop) == 0);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_node, close_node)
     const struct CMUnitTest tests[] = {
-        TEST(test_verdict_after_mail),     TEST(test_verdict_before_mail),
-        TEST(test_released_after_verdict), TEST(test_copies),
-        TEST(test_mid_used_again),         TEST(test_campaign),
-        TEST(test_newest_alerts_first),    TEST(test_refused_and_retried),
-        TEST(test_full_list_of_verdicts),  TEST(test_more_files_than_the_table_holds),
-        TEST(test_newest_verdict_decides),
+        TEST(test_verdict_after_mail),       TEST(test_verdict_before_mail),
+        TEST(test_released_after_verdict),   TEST(test_copies),
+        TEST(test_mid_used_again),           TEST(test_campaign),
+        TEST(test_newest_alerts_first),      TEST(test_refused_and_retried),
+        TEST(test_full_list_of_verdicts),    TEST(test_more_files_than_the_table_holds),
+        TEST(test_newest_verdict_decides),   TEST(test_wait_needs_no_tick),
+        TEST(test_wait_ends_without_effect),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
