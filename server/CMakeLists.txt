@@ -147,6 +147,7 @@ add_room(server
         repair/snapshot_verify.c
         repair/snapshotter.c
         repair/succession.c
+        merge/awaited_filter.c
         merge/copy_scans.c
         merge/file_sweep.c
         merge/file_verdicts.c

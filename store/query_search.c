@@ -9,6 +9,7 @@
 #include "search/search_block.h"
 #include "search/search_time.h"
 #include "search/search_walk.h"
+#include "store/find_applied.h"
 #include "store/store.h"
 #include "store_state.h"
 
@@ -332,13 +333,12 @@ struct status store_filter_step(struct store *store, bool *more)
     return flushed_end(&txn, store);
 }
 
-struct status store_find(struct store *store, struct arena *arena, const struct record_query *query,
-                         size_t count_max, struct codec_list *out, uint64_t *next)
+/* Returns where to go on. */
+static uint64_t find_page(struct txn *txn, struct store *store, const struct record_query *query,
+                          size_t count_max, struct codec_list *out)
 {
-    struct txn txn;
-    struct head head;
     struct finding finding = {
-        .txn = &txn,
+        .txn = txn,
         .tail = &store->tail,
         .filters = &store->filters,
         .query = query,
@@ -346,12 +346,97 @@ struct status store_find(struct store *store, struct arena *arena, const struct 
         .wanted = page_count(count_max),
         .out = out,
     };
-    flushed_begin(&txn, store, arena, &head);
-    if (page_begin(&txn, finding.wanted, sizeof(struct record_view), out) && finding.wanted > 0) {
+    if (page_begin(txn, finding.wanted, sizeof(struct record_view), out) && finding.wanted > 0) {
         find_records(&finding);
     }
-    *next = finding.next;
+    return finding.next;
+}
+
+struct status store_find(struct store *store, struct arena *arena, const struct record_query *query,
+                         size_t count_max, struct codec_list *out, uint64_t *next)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, arena, &head);
+    *next = find_page(&txn, store, query, count_max, out);
     return flushed_end(&txn, store);
+}
+
+struct status store_find_applied(struct store *store, struct arena *arena,
+                                 const struct record_query *query, size_t count_max,
+                                 struct codec_list *out, uint64_t *next)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *next = find_page(&txn, store, query, count_max, out);
+    return reader_end(&txn, store, true, "record");
+}
+
+struct visitor {
+    const struct key_visit *visit;
+    /* Of struct index_key: those of the present record. */
+    struct buffer keys;
+};
+
+static void visit_keys(struct finding *finding, uint64_t sequence, const struct record_row *row)
+{
+    struct visitor *visitor = finding->context;
+    const struct key_visit *visit = visitor->visit;
+    struct packed_keys packed = row->keys;
+    struct index_key key;
+    (void)sequence;
+    buffer_clear(&visitor->keys);
+    while (packed_keys_next(&packed, &key)) {
+        if (key.kind == visit->kinds[0] || key.kind == visit->kinds[1]) {
+            buffer_append(&visitor->keys, &key, sizeof key);
+        }
+    }
+    visit->on_record(visit->context, (const void *)visitor->keys.data,
+                     visitor->keys.size / sizeof key);
+}
+
+struct status store_visit_applied(struct store *store, struct arena *arena,
+                                  const struct key_visit *visit, uint64_t *next)
+{
+    struct txn txn;
+    struct visitor visitor = {.visit = visit};
+    const struct record_query query = {.keys = {visit->key},
+                                       .key_count = visit->key.value.size > 0 ? 1 : 0,
+                                       .before_sequence = visit->before_sequence};
+    struct finding finding = {
+        .txn = &txn,
+        .tail = &store->tail,
+        .filters = &store->filters,
+        .query = &query,
+        .after_sequence = visit->after_sequence,
+        .effort = FINDING_EFFORT,
+        .wanted = visit->count_max,
+        .visit = visit_keys,
+        .context = &visitor,
+    };
+    reader_begin(&txn, store, arena);
+    find_records(&finding);
+    buffer_release(&visitor.keys);
+    *next = finding.next > visit->after_sequence + 1 ? finding.next : 0;
+    return reader_end(&txn, store, true, "record");
+}
+
+struct status store_index_stamp(struct store *store, struct index_stamp *out)
+{
+    struct txn txn;
+    struct search_state state = {0};
+    reader_begin(&txn, store, NULL);
+    (void)search_state_get(&txn, &state);
+    const uint64_t pass[] = {state.generation, state.phase, state.keyed, state.rebuilt};
+    *out = (struct index_stamp){.last_sequence = store->head.export.last_sequence,
+                                .seed = state.seed,
+                                .keys_version = mix_hash(0, (struct slice){pass, sizeof pass})};
+    return reader_end(&txn, store, true, "index");
+}
+
+uint64_t store_hash(uint64_t seed, struct slice bytes)
+{
+    return mix_hash(seed, bytes);
 }
 
 struct status store_find_record(struct store *store, struct arena *arena, uint64_t sequence,

@@ -16,6 +16,7 @@
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "record_revision.h"
+#include "store/find_applied.h"
 
 #define PAGE_COUNT 32U
 
@@ -35,10 +36,8 @@ struct status file_step_find(struct file_step *step, struct record_query *query,
 {
     uint64_t next = 0;
     *out = (struct codec_list){0};
-    struct status status = store_flush_for(step->store, query);
-    if (!failed(status)) {
-        status = store_find(step->store, &step->arena, query, PAGE_COUNT, out, &next);
-    }
+    const struct status status =
+        store_find_applied(step->store, &step->arena, query, PAGE_COUNT, out, &next);
     query->before_sequence = next;
     step->read_size += FILE_QUERY_SIZE;
     return status;
@@ -260,14 +259,9 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
 static struct status read_stories(struct file_step *step, const struct story_query *query,
                                   struct codec_list *out)
 {
-    struct status status = message_stories(step->store, &step->arena, query, out);
-    const struct message_story *stories = out->items;
-    step->read_size += sizeof *stories;
-    for (size_t i = 0; !failed(status) && i < out->count; i++) {
-        step->read_size +=
-            stories[i].revision_count * (sizeof *stories + stories[i].newest.body.size);
-    }
-    return status;
+    /* A look for a message that is not there counts, too. */
+    step->read_size += sizeof(struct message_story);
+    return message_stories_applied(step->store, &step->arena, query, &step->read_size, out);
 }
 
 /* A copy lacks the digest if 0.3.0 stored it, or if it was made long before the scan. */

@@ -290,13 +290,8 @@ static void prepare_sweep(const struct malicious_file *file, struct file_sweep *
 
 static struct status find_withdrawal(struct file_step *step, struct malicious_file *file)
 {
-    const struct record_query of_file = {.keys = {{RECORD_KEY_SHA256, digest_of(file)}},
-                                         .key_count = 1};
-    struct status status = store_flush_for(step->store, &of_file);
-    if (!failed(status)) {
-        status =
-            file_withdrawal_step(step->store, &step->arena, digest_of(file), &file->withdrawal);
-    }
+    const struct status status =
+        file_withdrawal_step_applied(step->store, &step->arena, digest_of(file), &file->withdrawal);
     step->read_size += FILE_QUERY_SIZE;
     file->is_unasked = file->is_unasked && !is_withdrawn(file);
     return status;

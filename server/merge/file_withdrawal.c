@@ -8,12 +8,13 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "store/find_applied.h"
 
 #define PAGE_COUNT 16
 
 /* Verdict records have no key of their own, but the words of their verdict are indexed as a subject. */
-struct status file_withdrawal_step(struct store *store, struct arena *arena, struct slice sha256,
-                                   struct withdrawal_search *search)
+static struct status step(struct store *store, struct arena *arena, struct slice sha256,
+                          bool reads_applied, struct withdrawal_search *search)
 {
     const bool is_malicious = search->state == WITHDRAWAL_SEEK_MALICIOUS;
     uint64_t *at_ms = is_malicious ? &search->found.malicious_ms : &search->found.withdrawn_ms;
@@ -27,7 +28,9 @@ struct status file_withdrawal_step(struct store *store, struct arena *arena, str
     };
     struct codec_list page = {0};
     uint64_t next = 0;
-    struct status status = store_find(store, arena, &query, PAGE_COUNT, &page, &next);
+    struct status status = reads_applied
+                               ? store_find_applied(store, arena, &query, PAGE_COUNT, &page, &next)
+                               : store_find(store, arena, &query, PAGE_COUNT, &page, &next);
     const struct record_view *views = page.items;
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_record record;
@@ -45,6 +48,18 @@ struct status file_withdrawal_step(struct store *store, struct arena *arena, str
         search->state = is_malicious || *at_ms == 0 ? WITHDRAWAL_KNOWN : WITHDRAWAL_SEEK_MALICIOUS;
     }
     return OK;
+}
+
+struct status file_withdrawal_step(struct store *store, struct arena *arena, struct slice sha256,
+                                   struct withdrawal_search *search)
+{
+    return step(store, arena, sha256, false, search);
+}
+
+struct status file_withdrawal_step_applied(struct store *store, struct arena *arena,
+                                           struct slice sha256, struct withdrawal_search *search)
+{
+    return step(store, arena, sha256, true, search);
 }
 
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,

@@ -36,6 +36,11 @@ struct withdrawal_search {
 MUST_USE struct status file_withdrawal_step(struct store *store, struct arena *arena,
                                             struct slice sha256, struct withdrawal_search *search);
 
+/* The same of all that was applied, on the thread that applies. */
+MUST_USE struct status file_withdrawal_step_applied(struct store *store, struct arena *arena,
+                                                    struct slice sha256,
+                                                    struct withdrawal_search *search);
+
 /* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds. */
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,
                                      char room[MESSAGE_TEXT_SIZE_MAX]);

@@ -11,8 +11,8 @@
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "message_story.h"
-#include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
+#include "store/find_applied.h"
 
 /* A step ends after the lead with which it has read so many bytes. A look at the index counts as LOOK_SIZE. */
 #define STEP_SIZE ((size_t)512 << 10U)
@@ -104,43 +104,26 @@ void hand_over_note(struct hand_over *work, const struct record_batch *batch, si
 struct step {
     struct hand_over *work;
     struct revision_reader reader;
-    /* Whether any stored mail went to a gateway, or to a management appliance. Most leads end here. */
-    bool has_handed_on;
-    bool has_central;
+    const struct awaited_filter *awaited;
 };
 
 CODEC_LIST_OF(story_list, struct message_story);
 
-/* As message_stories(), but with what is not flushed yet. */
 static struct status read_messages(struct step *step, struct slice serial, uint64_t mid,
                                    union story_list *out)
 {
     struct revision_reader *reader = &step->reader;
     char id[RECORD_ID_SIZE];
-    struct story_query query = {
+    const struct story_query query = {
         .kind = RECORD_MESSAGE,
         .serial = serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id)),
-        .below = UINT64_MAX};
-    struct record_view views[STORY_REVISIONS_MAX];
-    struct codec_list revisions = {0};
-    struct status status = OK;
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
     *out = (union story_list){0};
     if (revision_reader_is_spent(reader)) {
         return OK;
     }
-    while (!failed(status) && revisions.count < STORY_REVISIONS_MAX && query.below > 0) {
-        struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - revisions.count];
-        status = store_earlier(reader->store, reader->arena, &query, view);
-        if (!failed(status)) {
-            query.below = view->revision;
-            reader->read_size += view->body.size + sizeof(struct message_story);
-            revisions = (struct codec_list){view, revisions.count + 1};
-        }
-    }
-    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
-        status = message_stories_group(&revisions, reader->arena, &out->any);
-    }
+    const struct status status = message_stories_applied(reader->store, reader->arena, &query,
+                                                         &reader->read_size, &out->any);
     /* A body that does not decode must not hold up the records that are submitted. */
     if (status.code == STATUS_INVALID) {
         out->count = 0;
@@ -151,31 +134,16 @@ static struct status read_messages(struct step *step, struct slice serial, uint6
 
 static struct status find(struct step *step, struct record_query query, struct codec_list *out)
 {
-    struct status status = store_flush_for(step->reader.store, &query);
+    struct status status = OK;
     *out = (struct codec_list){0};
     for (size_t page = 0; !failed(status) && out->count == 0 && page < PAGES_MAX; page++) {
         step->reader.read_size += LOOK_SIZE;
-        status = store_find(step->reader.store, step->reader.arena, &query, HITS_MAX, out,
-                            &query.before_sequence);
+        status = store_find_applied(step->reader.store, step->reader.arena, &query, HITS_MAX, out,
+                                    &query.before_sequence);
         if (query.before_sequence == 0) {
             break;
         }
     }
-    return status;
-}
-
-/* A flush is needed only until the first such record is seen. */
-static struct status has_key(struct step *step, struct index_key key, bool *out)
-{
-    const struct record_query query = {.keys = {key}, .key_count = 1};
-    struct codec_list found = {0};
-    uint64_t next = 0;
-    struct status status =
-        store_find(step->reader.store, step->reader.arena, &query, 1, &found, &next);
-    if (!failed(status) && found.count == 0 && next == 0) {
-        status = find(step, query, &found);
-    }
-    *out = found.count > 0 || next != 0;
     return status;
 }
 
@@ -309,30 +277,52 @@ static struct status follow_key(struct step *step, const struct lead *lead, stru
     return status;
 }
 
+/* Whether a record that the filter does not cover may have the lead's Message-ID. */
+static struct status look_below_filter(struct step *step, const struct lead *lead, bool *out)
+{
+    const struct record_query query = {.keys = {{RECORD_KEY_MESSAGE_ID, lead->message_id}},
+                                       .key_count = 1,
+                                       .before_sequence = awaited_filter_floor(step->awaited)};
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    struct status status = OK;
+    if (query.before_sequence != 0) {
+        step->reader.read_size += LOOK_SIZE;
+        status =
+            store_find_applied(step->reader.store, step->reader.arena, &query, 1, &found, &next);
+    }
+    *out = found.count > 0 || next != 0;
+    return status;
+}
+
+/* Find the messages that wait for the lead's MID, and those that wait for a return. */
+static struct status follow_first(struct step *step, const struct lead *lead)
+{
+    const uint64_t mids[] = {lead->mid, 0};
+    bool is_below = false;
+    struct status status = look_below_filter(step, lead, &is_below);
+    for (size_t i = 0; !failed(status) && i < sizeof mids / sizeof *mids; i++) {
+        char buffer[MESSAGE_ROUTE_KEY_SIZE];
+        if (is_below || awaited_filter_passes(step->awaited, lead->message_id, mids[i])) {
+            const struct index_key key = {RECORD_KEY_MAILBOX, message_route_key(mids[i], buffer)};
+            status = follow_key(step, lead, key);
+        }
+    }
+    return status;
+}
+
 static struct status follow_lead(struct step *step, const struct lead *lead)
 {
     char buffer[MESSAGE_ROUTE_KEY_SIZE];
-    struct index_key key = {.kind = RECORD_KEY_MAILBOX};
-    struct status status = OK;
     switch (lead->kind) {
     case LEAD_RELATIONS: return follow_relations(step, lead);
     case LEAD_ORIGINAL:
-        return step->has_handed_on || step->has_central ? follow_relations(step, lead) : OK;
-    case LEAD_NEXT:
-        key = (struct index_key){RECORD_KEY_MID,
-                                 slice_after(message_route_key(lead->other_mid, buffer), 1)};
-        return follow_key(step, lead, key);
-    case LEAD_FIRST: break;
+        return awaited_filter_is_empty(step->awaited) ? OK : follow_relations(step, lead);
+    case LEAD_FIRST: return follow_first(step, lead);
+    case LEAD_NEXT: break;
     }
-    if (step->has_handed_on) {
-        key.value = message_route_key(lead->mid, buffer);
-        status = follow_key(step, lead, key);
-    }
-    if (!failed(status) && step->has_central) {
-        key.value = message_route_key(0, buffer);
-        status = follow_key(step, lead, key);
-    }
-    return status;
+    const struct slice mid = slice_after(message_route_key(lead->other_mid, buffer), 1);
+    return follow_key(step, lead, (struct index_key){RECORD_KEY_MID, mid});
 }
 
 /* ---- Steps ---- */
@@ -348,12 +338,11 @@ bool hand_over_is_done(const struct hand_over *work)
            (work->next == work->generation_end && work->generation == GENERATIONS_MAX);
 }
 
-struct status hand_over_step(struct hand_over *work, struct store *store, struct codec_list *out)
+struct status hand_over_step(struct hand_over *work, struct store *store,
+                             struct awaited_filter *awaited, struct codec_list *out)
 {
-    char buffer[MESSAGE_ROUTE_KEY_SIZE];
-    struct step step = {.work = work, .reader = {.store = store, .arena = &work->arena}};
-    const struct index_key handed_on = {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_TO_GATEWAY)};
-    const struct index_key central = {RECORD_KEY_MAILBOX, message_route_key(0, buffer)};
+    struct step step = {
+        .work = work, .reader = {.store = store, .arena = &work->arena}, .awaited = awaited};
     arena_release(&work->arena);
     buffer_clear(&work->parts);
     *out = (struct codec_list){0};
@@ -364,10 +353,7 @@ struct status hand_over_step(struct hand_over *work, struct store *store, struct
         work->generation_end = count_leads(work);
         work->generation++;
     }
-    struct status status = has_key(&step, handed_on, &step.has_handed_on);
-    if (!failed(status)) {
-        status = has_key(&step, central, &step.has_central);
-    }
+    struct status status = awaited_filter_update(awaited, store, &work->arena);
     const struct lead *leads = (const void *)work->leads.data;
     while (!failed(status) && work->next < work->generation_end &&
            step.reader.read_size < STEP_SIZE) {

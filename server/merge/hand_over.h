@@ -13,6 +13,9 @@
  * finds the other. The parts are examined like any other record, so news travels along a whole chain, and a part that
  * lost against another of the same revision is made again. Where nothing is missing, nothing is stored.
  *
+ * Most messages have no other half. A filter in memory tells them apart (awaited_filter.h); the rest is looked up in
+ * the open transaction, so no step forces a commit.
+ *
  * Nothing is joined below RECORD_HAND_OVER_LEVEL, and records from before it only once one of them gets another part.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -20,6 +23,7 @@
 #ifndef SERVER_HAND_OVER_H
 #define SERVER_HAND_OVER_H
 
+#include "awaited_filter.h"
 #include "protocol/record_route.h"
 #include "record_lookup.h"
 
@@ -43,9 +47,9 @@ void hand_over_note(struct hand_over *work, const struct record_batch *batch, si
 bool hand_over_is_done(const struct hand_over *work);
 
 /* Examine some of them. `out` gets the parts that are missing, perhaps none. They are valid until the next step, and
- * must be applied before it. On the thread that applies. */
+ * must be applied before it. On the thread that applies. All submissions of a node share `awaited`. */
 MUST_USE struct status hand_over_step(struct hand_over *work, struct store *store,
-                                      struct codec_list *out);
+                                      struct awaited_filter *awaited, struct codec_list *out);
 
 void hand_over_release(struct hand_over *work);
 

@@ -183,7 +183,8 @@ static void start_next_round(struct ingest *ingest)
     const bool has_passed_scans =
         is_compared && ingest->round.count == 0 && copy_scans_is_done(&ingest->scans);
     if (!failed(status) && has_passed_scans) {
-        status = hand_over_step(&ingest->hand_over, ingest->request.store, &ingest->round);
+        status = hand_over_step(&ingest->hand_over, ingest->request.store,
+                                &ingest->request.list->awaited, &ingest->round);
     }
     if (!failed(status) && ingest->round.count > 0) {
         status = propose(ingest, is_compared ? INGEST_PASSING : INGEST_RAISING);

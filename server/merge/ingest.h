@@ -104,6 +104,7 @@ struct ingest_list {
     /* Optional: called for each batch that leaves the list, whether it was applied or not. */
     void (*on_batch_ended)(void *context, const struct record_batch *batch);
     void *context;
+    struct awaited_filter awaited;
 };
 
 struct ingest_ops {

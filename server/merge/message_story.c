@@ -182,3 +182,28 @@ struct status message_stories(struct store *store, struct arena *arena,
     struct status status = store_story(store, arena, &newest, STORY_REVISIONS_MAX, &revisions);
     return failed(status) ? status : message_stories_group(&revisions, arena, out);
 }
+
+struct status message_stories_applied(struct store *store, struct arena *arena,
+                                      const struct story_query *query, size_t *read_size,
+                                      struct codec_list *out)
+{
+    struct record_view views[STORY_REVISIONS_MAX];
+    struct story_query rest = *query;
+    struct codec_list revisions = {0};
+    *out = (struct codec_list){0};
+    rest.below = UINT64_MAX;
+    while (revisions.count < STORY_REVISIONS_MAX && rest.below > 0) {
+        struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - revisions.count];
+        const struct status status = store_earlier(store, arena, &rest, view);
+        if (status.code == STATUS_NOT_FOUND) {
+            break;
+        }
+        if (failed(status)) {
+            return status;
+        }
+        rest.below = view->revision;
+        *read_size += view->body.size + sizeof(struct message_story);
+        revisions = (struct codec_list){view, revisions.count + 1};
+    }
+    return message_stories_group(&revisions, arena, out);
+}

@@ -33,6 +33,11 @@ struct message_story {
 MUST_USE struct status message_stories(struct store *store, struct arena *arena,
                                        const struct story_query *query, struct codec_list *out);
 
+/* The same of all that was applied, on the thread that applies. The bytes that it reads are added to `*read_size`. */
+MUST_USE struct status message_stories_applied(struct store *store, struct arena *arena,
+                                               const struct story_query *query, size_t *read_size,
+                                               struct codec_list *out);
+
 /* The same of revisions that were read already: struct record_view, oldest first. */
 MUST_USE struct status message_stories_group(const struct codec_list *revisions,
                                              struct arena *arena, struct codec_list *out);
