@@ -13,7 +13,7 @@ from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, verdict_line
 from testenv.releases import release_build
-from testenv.wait import contains, wait_for
+from testenv.wait import Failure, contains, wait_for
 
 NAMED = "MID {mid} Message-ID '<1@mail.example>'\n"
 VIRUS = "MID {mid} antivirus positive 'Worm'\n"
@@ -121,6 +121,54 @@ def test_an_import_under_a_wrong_serial_is_undone(node: Node, feed: Feed, order:
     feed.mail("IN", held)
     assert [row["record"]["serial"] for row in found(node, "class:threat")] == ["IN"]
     assert states(node, "ann") == [(7, "held")]
+
+
+def halves(number: int) -> list[tuple[str, str]]:
+    """One email at two gateways. Its MIDs are `number` and the next."""
+    named = f"MID {{mid}} Message-ID '<{number}@mail.example>'\n"
+    return [("OUT", came(number, "198.51.100.7", named + accepted_as(number + 1))),
+            ("IN", came(number + 1, "192.0.2.201", named + DELIVERED))]
+
+
+def test_the_leader_changes_between_the_halves(world: World) -> None:
+    cluster = Cluster(world, 3)
+    cluster.form()
+    home = cluster.leader()
+    away = cluster.followers()[0]
+    wait_for("the cluster has its level", lambda: home.status()["level"] >= 7, 30, PASSING)
+
+    def lead(node: Node) -> None:
+        def leads() -> bool:
+            if cluster.leader() is not node:
+                cluster.leader().muster("cluster", "transfer", node.name)
+            return cluster.leader() is node
+        wait_for(f"{node.name} leads", leads, 60, (*PASSING, Failure))
+    for node, logs in ((home, [halves(10)[0], halves(20)[1]]),
+                       (away, [halves(10)[1], halves(20)[0], halves(30)[0], halves(40)[1]]),
+                       (home, [halves(30)[1], halves(40)[0]])):
+        lead(node)
+        for log in logs:
+            Feed(node).mail(*log)
+    assert mids(home, "class:mail") == [11, 21, 31, 41]
+
+
+def test_the_second_half_comes_after_a_restore(world: World) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 7, 30, PASSING)
+    path, key = (os.path.join(world.directory, name) for name in ("snapshot", "key"))
+    Feed(node).mail(*halves(10)[0])
+    node.muster("cluster", "recovery-key", key)
+    node.muster("snapshot", "save", path)
+    node.kill()
+    node = Node(world, "n", cluster.cloud)
+    node.start()
+    cluster.wait_standalone(node)
+    node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    for log in [*halves(20), halves(10)[1]]:
+        Feed(node).mail(*log)
+    assert mids(node, "class:mail") == [11, 21]
 
 
 def test_a_large_mailing(node: Node, feed: Feed) -> None:

@@ -576,6 +576,7 @@ static void test_wait_needs_no_tick(void **state)
     for (uint64_t mid = 1; mid <= COUNT; mid++) {
         submit(delivered("A", mid, "ann@corp.test"));
     }
+    const uint64_t flushed = store_flushed_index(node.fixture.store);
     submit(verdict(1));
     struct waiter *waiter = start_waiter(UINT64_MAX);
     for (run_until_asleep(waiter); !waiter->is_done; run_until_asleep(waiter)) {
@@ -583,6 +584,8 @@ static void test_wait_needs_no_tick(void **state)
         CHECK(node.done != NULL);
         answer(OK, apply(node.command));
     }
+    /* Nor does the worker wait for the disk. */
+    CHECK_U64(store_flushed_index(node.fixture.store), flushed);
     check_count("threat", COUNT);
     CHECK(uv_loop_close(&waiter->loop) == 0);
 }
