@@ -5,7 +5,9 @@
  */
 #include "record_revision.h"
 
+#include "base/text.h"
 #include "message_merge.h"
+#include "protocol/record_removals.h"
 #include "revision_walk.h"
 #include "second_copy.h"
 
@@ -30,8 +32,25 @@ static struct status compare_bytes(struct revision_reader *reader, const struct 
     return status;
 }
 
+/* Before RECORD_HAND_OVER_LEVEL only the verdicts told of removals from mailboxes. Give the record the set that they
+ * amount to. A record that was cut may have lost such verdicts, and then a set says more: who was not affected. */
+static void derive_removals(struct message_record *record, struct arena *arena)
+{
+    for (size_t i = 0; !record->cut && i < record->verdicts.count; i++) {
+        char buffer[REMOVAL_SIZE + 1];
+        struct slice verdict = record->verdicts.items[i];
+        const struct slice recipient = slice_skip(&verdict, "Mailbox remediation: ")
+                                           ? removal_recipient(verdict)
+                                           : (struct slice){0};
+        if (recipient.size > 0) {
+            record->removals =
+                removals_unite(record->removals, removal_of(recipient, buffer), arena);
+        }
+    }
+}
+
 /* Whether `record` adds anything to `stored` that the cluster can store. Another order, or times that are a little
- * apart, add nothing. */
+ * apart, add nothing. Nor does a field that an older release lacked, if its record says the same in another way. */
 static struct status compare(struct revision_reader *reader, const struct message_record *stored,
                              const struct message_record *record, bool *adds)
 {
@@ -51,6 +70,8 @@ static struct status compare(struct revision_reader *reader, const struct messag
     }
     /* The absence of TLS follows from the revisions, and older records lack it. */
     after.tls_absence = before.tls_absence;
+    derive_removals(&before, reader->arena);
+    derive_removals(&after, reader->arena);
     message_keep_order(&before, &after);
     /* The earlier start of a mere part may join a stored part that lies between the two. */
     if (record->complete || after.start_ms == before.start_ms) {

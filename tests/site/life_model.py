@@ -153,7 +153,7 @@ class Model:
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
         self.counted_at: dict[Item, set[int]] = {}  # A misdated item counts as an arrival of the day of its storing.
         self.lowered: set[str] = set()  # Limits that were set far below what is stored, and not confirmed since.
-        self.may_gain_facts: set[Item] = set()  # An older feed has read these, and knew fewer facts.
+        self.may_gain_facts: set[Item] = set()  # A feed before 0.6.0 has read these, and knew fewer facts.
         self.exceeded_max = math.inf  # A records_max that the last check saw exceeded: its deletion is still to come.
         self.begin_step()
 
@@ -377,6 +377,7 @@ class Model:
         if item in self.fed and item.records_max > 1:
             item.records_max += 2
         item.records_max += item in self.may_gain_facts
+        self.may_gain_facts.discard(item)
         one.was_fed = True
 
     def feed_late_part(self, item: Item, role: str) -> None:

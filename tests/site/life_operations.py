@@ -262,6 +262,7 @@ def upgrade(site: Site, _chance: random.Random) -> str:
     site.muster("retention", "set", "mail", str(days), "--yes")
     *others, last = site.nodes
     must_stay = not site.has_gate()
+    knew_all_facts = site.cluster.call("cluster.status")["level"] >= 6
     site.nights("nightly")
     if site.has_gate():
         site.back_up("nightly")
@@ -281,7 +282,8 @@ def upgrade(site: Site, _chance: random.Random) -> str:
         site.model.is_mixed = False
         site.model.allow()
     site.restart([last])
-    site.model.may_gain_facts = set(site.model.fed)
+    if not knew_all_facts:
+        site.model.may_gain_facts = set(site.model.fed)
     # Until the last member has announced its new level, the cluster already has the level of its members.
     version = last.call("node.version")["version"]
     wait_for(f"all members have announced {version}", lambda: all(

@@ -3,14 +3,21 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import os
 import pathlib
 import time
 
-from testenv.cluster import Cluster, Node, World
+import pytest
+
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, START_S, cef_line, lines, stamped
+from testenv.releases import release_build
 from testenv.stored import alerts
-from testenv.wait import check, check_equal
+from testenv.wait import check, check_equal, wait_for
+
+REMOVED = (DELIVERED + "\nMessage {mid} was processed with 'Delete' remedial action for recipient 'ann@corp.example' "
+           "in batch 'b'. Remediation status: Remediated.")
 
 
 def read(node: Node, text: str) -> None:
@@ -81,3 +88,37 @@ def test_a_delivery_after_the_clock_was_set_back_is_of_the_same_message(node: No
     rows = node.call("records.search", {"key": "mid", "value": "7"})["records"]
     assert [(row["record"]["disposition"], row["record"]["recipients"]) for row in rows] == [
         ("delivered", ["ann@corp.example"])]
+
+
+@pytest.mark.parametrize(("is_cut", "added"), ((False, 0), (True, 1)), ids=("whole", "cut"))
+def test_a_removal_that_the_verdicts_tell_is_no_new_fact(node: Node, feed: Feed, is_cut: bool, added: int) -> None:
+    """A search shows a record without its set of removals, which is how 0.6.0 stored it."""
+    feed.mail("NEW", lines(1, "ann", REMOVED))
+    (row,) = node.call("records.search", {"key": "query", "value": "to:ann"})["records"]
+    node.call("records.submit", {"feed": "old", "records": [{**row["record"], "serial": "OLD", "cut": is_cut}]})
+    before = node.status()["export"]["produced"]
+    feed.mail("OLD", lines(1, "ann", REMOVED))
+    check_equal("new records", node.status()["export"]["produced"] - before, added)
+
+
+@pytest.mark.older_releases
+@pytest.mark.parametrize(("version", "added"), (("0.6.0", 0), ("0.5.0", 1)))
+def test_mail_of_an_older_release_is_read_again(world: World, version: str, added: int) -> None:
+    """Only the members of an alias are news, to a release that did not keep them."""
+    alias = "Alias match: MID 4 RID 0 recipient board@corp.example mapped to ['chair@corp.example']\n"
+    log = (lines(1, "ann", REMOVED) + lines(2, "ben", DELIVERED) + lines(3, "cat", HELD)
+           + lines(4, "board", alias + DELIVERED))
+    current, world.build = world.build, release_build(version)
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.nodes[0]
+    wait_for(f"{version} has its level", lambda: node.status()["level"] == int(version[2]), 30, PASSING)
+    Feed(node).mail("MX", log)
+    before = node.status()["export"]["produced"]
+    node.stop()
+    world.build, node.binary = current, os.path.join(current, "server", "musterd")
+    node.start()
+    wait_for("the level has risen", lambda: node.status()["level"] >= 7, 60, PASSING)
+    for _ in range(2):
+        Feed(node).mail("MX", log)
+        check_equal("new records", node.status()["export"]["produced"] - before, added)
