@@ -19,8 +19,8 @@
  * that a management appliance holds, until all are loaded and a message costs two hashes.
  *
  * `floor` stays where older mail went to another gateway, or more is held than AWAITED_LOADED_MAX. A message then also
- * costs one look for its Message-ID below `floor`. That look is cheap, because the index has filters of its own for all
- * but the newest runs.
+ * costs one look for its Message-ID below `floor`. That look passes over the newest runs of the index, which have no
+ * filters of their own yet and cost the most.
  *
  * All functions are for the thread that applies.
  *

@@ -301,10 +301,15 @@ static void test_held_mail_costs_others_nothing(void **state)
 
 /* ---- Changes of leader ---- */
 
-/* Node 1 stores one half and `between` other records. Node 0 stores the other half. */
+/* On a new site, node 1 stores one half and `between` other records. Node 0 stores the other half. */
 static void check_change(struct message_record (*first)(uint64_t mid), bool is_in_order,
-                         size_t between)
+                         bool has_led, size_t between)
 {
+    (void)close_site(NULL);
+    (void)open_site(NULL);
+    if (has_led) {
+        (void)submit_new(delivered, 1);
+    }
     const uint64_t mid = ++site.last_mid;
     site.leader = &site.nodes[1];
     submit(is_in_order ? first(mid) : delivered(mid));
@@ -329,25 +334,33 @@ static void test_halves_under_two_leaders(void **state)
         {"handed on, the leader returns", handed_on, true, BATCH_COUNT},
         {"handed on, the leader returns late", handed_on, true, AWAITED_NEW_MAX},
     };
+    (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         check_row(rows[i].name);
-        for (int is_in_order = 0; is_in_order <= 1; is_in_order++) {
-            (void)close_site(state);
-            (void)open_site(state);
-            if (rows[i].has_led) {
-                (void)submit_new(delivered, 1);
-            }
-            check_change(rows[i].first, is_in_order, rows[i].between);
-        }
+        check_change(rows[i].first, true, rows[i].has_led, rows[i].between);
+        check_change(rows[i].first, false, rows[i].has_led, rows[i].between);
     }
 }
 
 /* ---- Limits ---- */
 
+#define ROUTES 16U
+
+/* Store a record that waits for so many MIDs. */
+static void put_routes(void)
+{
+    char texts[ROUTES][MESSAGE_ROUTE_KEY_SIZE];
+    struct index_key keys[1 + ROUTES] = {{RECORD_KEY_MESSAGE_ID, slice_of("bulk")}};
+    for (size_t i = 0; i < ROUTES; i++) {
+        keys[1 + i] = (struct index_key){RECORD_KEY_MAILBOX,
+                                         message_route_key(site.last_mid * ROUTES + i, texts[i])};
+    }
+    put_keys(keys, 1 + ROUTES, 1);
+}
+
 static void test_a_full_filter_begins_anew(void **state)
 {
-    enum { ROUTES = 16, RECORDS = 1024, PROBES = 10000 };
-    struct index_key keys[1 + ROUTES] = {{RECORD_KEY_MESSAGE_ID, slice_of("bulk")}};
+    enum { RECORDS = 1024, PROBES = 10000 };
     const struct awaited_filter *filter = &site.leader->awaited;
     (void)state;
     (void)submit_new(delivered, 1);
@@ -356,12 +369,7 @@ static void test_a_full_filter_begins_anew(void **state)
     for (size_t pairs = 0; pairs < AWAITED_PAIRS_MAX; pairs += (size_t)ROUTES * RECORDS) {
         CHECK_U64(awaited_filter_floor(filter), 0);
         for (size_t record = 0; record < RECORDS; record++) {
-            for (size_t i = 0; i < ROUTES; i++) {
-                char *text = arena_alloc(&site.arena, MESSAGE_ROUTE_KEY_SIZE, 1);
-                keys[1 + i] = (struct index_key){
-                    RECORD_KEY_MAILBOX, message_route_key(site.last_mid * ROUTES + i, text)};
-            }
-            put_keys(keys, 1 + ROUTES, 1);
+            put_routes();
         }
         update();
     }
