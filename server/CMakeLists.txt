@@ -147,6 +147,7 @@ add_room(server
         repair/snapshot_verify.c
         repair/snapshotter.c
         repair/succession.c
+        merge/awaited_filter.c
         merge/copy_scans.c
         merge/file_sweep.c
         merge/file_verdicts.c
@@ -163,6 +164,7 @@ add_room(server
         merge/revision_walk.c
         merge/second_copy.c
         merge/scanned_threats.c
+        merge/verdict_wait.c
         merge/zone_shift.c
         archive/archive_batch.c
         archive/archive_bulk.c

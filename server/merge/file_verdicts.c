@@ -290,13 +290,8 @@ static void prepare_sweep(const struct malicious_file *file, struct file_sweep *
 
 static struct status find_withdrawal(struct file_step *step, struct malicious_file *file)
 {
-    const struct record_query of_file = {.keys = {{RECORD_KEY_SHA256, digest_of(file)}},
-                                         .key_count = 1};
-    struct status status = store_flush_for(step->store, &of_file);
-    if (!failed(status)) {
-        status =
-            file_withdrawal_step(step->store, &step->arena, digest_of(file), &file->withdrawal);
-    }
+    const struct status status =
+        file_withdrawal_step_applied(step->store, &step->arena, digest_of(file), &file->withdrawal);
     step->read_size += FILE_QUERY_SIZE;
     file->is_unasked = file->is_unasked && !is_withdrawn(file);
     return status;
@@ -477,6 +472,13 @@ static void cancel_yield(struct file_verdicts *worker)
     }
 }
 
+static bool may_work(const struct file_verdicts *worker, struct store *store, uint64_t now_ms)
+{
+    uint64_t level = 0;
+    return now_ms >= worker->table.retry_at_ms && !failed(store_level(store, &level)) &&
+           level >= MESSAGE_RECORD_LEVEL;
+}
+
 void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint64_t term,
                         uint64_t now_ms)
 {
@@ -496,9 +498,7 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
         table_clear(table);
         worker->term = term;
     }
-    uint64_t level = 0;
-    if (term == 0 || now_ms < table->retry_at_ms || failed(store_level(store, &level)) ||
-        level < MESSAGE_RECORD_LEVEL) {
+    if (term == 0 || !may_work(worker, store, now_ms)) {
         return;
     }
     if (now_ms >= table->reload_at_ms && !table->is_loading) {
@@ -526,6 +526,15 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker)
     const struct file_table *table = &worker->table;
     return worker->state == WORKER_IDLE && table->reload_at_ms != 0 && !table->needs_loading &&
            !table->is_loading && table->queued_count == 0 && table->swept == NULL;
+}
+
+bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
+                            uint64_t now_ms)
+{
+    if (worker->state != WORKER_IDLE) {
+        return worker->state == WORKER_YIELDING;
+    }
+    return !file_verdicts_are_idle(worker) && may_work(worker, store, now_ms);
 }
 
 /* ---- Mail from the archive ---- */
