@@ -315,6 +315,10 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
         call_fail(call, fail_as(STATUS_UNKNOWN, CODED_CALL_LEADERSHIP_LOST(call->row->name)));
     } else if (failed(status)) {
         fail_proposal(call, status);
+    } else if (outcome.code == REFUSAL_OVERTAKEN && call->overtaken != NULL && !call->answered) {
+        call_fail_if(call, call->overtaken(call));
+        call_release(call);
+        return;
     } else if (outcome.code != REFUSAL_NONE) {
         refuse_proposal(call, (enum refusal)outcome.code);
     } else {

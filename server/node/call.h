@@ -92,6 +92,9 @@ struct call {
     const void *result;     /* Of call_change_reply(). */
     /* Optional: a command that was proposed has failed or was refused. The call is answered. */
     void (*not_applied)(struct call *call);
+    /* Optional: the command was refused as overtaken, and the call is not answered. This step reads again and proposes
+     * again. Neither `applied` nor `not_applied` is called for the refused command. */
+    call_step overtaken;
     /* Optional: a result goes out to the caller; these are its bytes. */
     void (*on_result)(struct call *call, struct slice result);
     uint32_t forward_id;

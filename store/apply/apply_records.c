@@ -63,9 +63,27 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     return true;
 }
 
+static bool sources_are_stored(struct apply *apply, const struct records_put *put)
+{
+    const struct record_source *sources = put->sources.items;
+    for (size_t i = 0; i < put->sources.count; i++) {
+        const struct record_put source = {.kind = sources[i].kind,
+                                          .serial = sources[i].serial,
+                                          .id = sources[i].id,
+                                          .revision = sources[i].revision};
+        if (!record_is_known(apply->txn, &source)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 enum refusal apply_records_put(struct apply *apply, const struct records_put *put)
 {
     const struct record_put *record = put->records.items;
+    if (!sources_are_stored(apply, put)) {
+        return REFUSAL_OVERTAKEN;
+    }
     for (size_t i = 0; i < put->records.count; i++) {
         if (!record_is_sound(&record[i])) {
             return REFUSAL_FIELD;

@@ -29,11 +29,22 @@ static const struct codec_field record_put_fields[] = {
 static const struct codec record_put_codec =
     CODEC(struct record_put, "record_put", record_put_fields);
 
+static const struct codec_field record_source_fields[] = {
+    CODEC_FIELD(struct record_source, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),
+    CODEC_FIELD(struct record_source, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct record_source, 3, id, CODEC_TEXT, STORE_RECORD_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_source, 4, revision, CODEC_U64, UINT64_MAX),
+};
+static const struct codec record_source_codec =
+    CODEC(struct record_source, "record_source", record_source_fields);
+
 static const struct codec_field records_put_fields[] = {
     CODEC_OPTIONAL(struct records_put, 1, feed, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODEC_NESTED(struct records_put, 2, records, CODEC_LIST, STORE_RECORDS_MAX, &record_put_codec),
     CODEC_OPTIONAL(struct records_put, 3, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
     CODEC_OPTIONAL(struct records_put, 4, is_import, CODEC_BOOL, 1),
+    COMMAND_LIST_SINCE(struct records_put, 5, sources, STORE_SOURCES_MAX, &record_source_codec,
+                       PRECONDITION_LEVEL),
 };
 const struct codec records_put_codec = CODEC(struct records_put, "records_put", records_put_fields);
 

@@ -28,6 +28,14 @@ extern const struct codec case_content_codec;
 #define COMMAND_CODEC(name)                                                                        \
     const struct codec name##_codec = CODEC(struct name, #name, name##_fields)
 
+/* As CODEC_SINCE, for a list of messages. */
+#define COMMAND_LIST_SINCE(type, tag_, member, limit_, of_, level_)                                \
+    {                                                                                              \
+        .tag = (tag_), .level = (level_), .kind = CODEC_LIST, .optional = true,                    \
+        .offset = CODEC_OFFSET(type, member, CODEC_LIST), .limit = (limit_), .of = (of_),          \
+        .name = #member                                                                            \
+    }
+
 #define ROW(type, number, name, level, target, field) extern const struct codec name##_codec;
 COMMANDS(ROW)
 #undef ROW

@@ -521,6 +521,19 @@ struct record_put {
 bool record_put_pack_key(const struct record_put *put, const struct index_key *key,
                          struct buffer *out);
 
+/* The identity of a record, as in struct record_put. */
+struct record_source {
+    uint64_t kind;
+    struct slice serial;
+    struct slice id;
+    uint64_t revision;
+};
+
+/* From this level on, the state and the audit know REFUSAL_OVERTAKEN, and commands carry what they have read. */
+#define PRECONDITION_LEVEL 8
+
+#define STORE_SOURCES_MAX 8192
+
 /* Outcome value: how many of them were new; the rest were known already and changed nothing. */
 struct records_put {
     struct slice feed;         /* Who produced them: "mail_logs C100V-1". */
@@ -528,6 +541,9 @@ struct records_put {
     /* From level 5 on, and optional: see store/imports.h. */
     struct slice run;
     bool is_import;
+    /* Of struct record_source: the records of other commands, stored or in flight, whose facts went into these bodies
+     * and keys. The put is overtaken unless the store has all of them. Left out below PRECONDITION_LEVEL. */
+    struct codec_list sources;
 };
 
 /* Delivered and discarded records below `sequence` are dropped from the store (retention), with
@@ -1399,6 +1415,8 @@ enum refusal {
     REFUSAL_JOINER_STORE_LIMIT = 68,
     REFUSAL_JOINER_DISK = 69,
     REFUSAL_LEADER_DISK = 70,
+    /* What the command was worked out from has changed since. The node reads again, and proposes again. */
+    REFUSAL_OVERTAKEN = 71,
     REFUSAL_COUNT,
 };
 

@@ -531,6 +531,39 @@ static void test_lookups_between_writes(void **state)
     fixture_close(&fixture);
 }
 
+/* A later revision of a message, merged with revision 1 of the message `source_id`. */
+static struct command merged_command(uint64_t number, uint64_t revision, const char *source_id)
+{
+    static struct record_source source;
+    struct command command = record_command(number);
+    ((struct record_put *)command.body.records_put.records.items)->revision = revision;
+    source = (struct record_source){1, slice_of("SA"), slice_of(source_id), 1};
+    command.body.records_put.sources = (struct codec_list){.items = &source, .count = 1};
+    return command;
+}
+
+static void test_put_needs_its_sources(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
+    put_records(&fixture, 1, 2);
+    CHECK_U64(fixture_apply(&fixture, advance_command(0, 1)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, letter(COMMAND_RECORDS_TRIM, 2)), REFUSAL_NONE);
+    check_row("its source was deleted");
+    CHECK_U64(fixture_apply(&fixture, merged_command(1, 2, "1")), REFUSAL_OVERTAKEN);
+    check_row("its source was in flight, and was refused");
+    CHECK_U64(fixture_apply(&fixture, merged_command(3, 2, "3")), REFUSAL_OVERTAKEN);
+    CHECK_U64(export_of(&fixture).retained, 1);
+    check_row("another message was deleted");
+    CHECK_U64(fixture_apply(&fixture, merged_command(2, 2, "2")), REFUSAL_NONE);
+    check_row("it was merged with nothing");
+    CHECK_U64(fixture_apply(&fixture, record_command(1)), REFUSAL_NONE);
+    CHECK_U64(export_of(&fixture).retained, 3);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -538,6 +571,7 @@ int main(void)
         cmocka_unit_test(test_outbox_limits),
         cmocka_unit_test(test_search_across_blocks),
         cmocka_unit_test(test_trim),
+        cmocka_unit_test(test_put_needs_its_sources),
         cmocka_unit_test(test_deleted_record_yields_no_neighbour),
         cmocka_unit_test(test_retry_below_the_trimmed),
         cmocka_unit_test(test_pauses),
