@@ -101,6 +101,7 @@ add_room(store
         apply/command.c
         apply/command_fields_records.c
         apply/expiry.c
+        apply/precondition.c
         apply/refusal.c
         apply/removal.c
         digest.c

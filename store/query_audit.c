@@ -100,6 +100,11 @@ static void extent_of(const struct head *head, struct audit_extent *out)
     memcpy(out->anchor, head->audit_anchor, sizeof out->anchor);
 }
 
+uint64_t store_audit_last(const struct store *store)
+{
+    return store->head.audit_sequence;
+}
+
 void store_audit_extent(const struct store *store, struct audit_extent *out)
 {
     extent_of(&store->head, out);

@@ -10,10 +10,11 @@
 #include "campaign/triage_identify.h"
 #include "mailbox/report_sorter.h"
 #include "node/daemon.h"
+#include "reports/report_read.h"
 #include "search/case_marks.h"
 #include "store/alerts.h"
 
-/* Reading the campaign may have used up the report's time, so the alerts have their own. */
+/* For all the alerts of one containment. */
 #define FINDING_MS 2000
 
 struct closing {
@@ -61,25 +62,67 @@ struct status alert_closing_begin(struct call *call, union alert_numbers alerts,
 
 /* ---- The alerts of a containment ---- */
 
-static bool has_sender(const struct wave_reading *reading, struct slice sender)
+struct contained_mail alert_closing_copy_mail(struct arena *arena,
+                                              const struct wave_reading *reading,
+                                              struct codec_list chosen, bool is_triaged)
+{
+    struct contained_message *messages =
+        arena_alloc(arena, reading->member_count, sizeof *messages);
+    struct slice *keys = arena_alloc(arena, chosen.count, sizeof *keys);
+    for (size_t i = 0; i < reading->member_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        messages[i] =
+            (struct contained_message){.serial = arena_copy(arena, member->message.serial),
+                                       .mid = member->message.mid,
+                                       .original_mid = member->original_mid,
+                                       .sender = arena_copy(arena, member->message.sender)};
+    }
+    for (size_t i = 0; i < chosen.count; i++) {
+        keys[i] = arena_copy(arena, ((const struct slice *)chosen.items)[i]);
+    }
+    return (struct contained_mail){.messages = messages,
+                                   .count = reading->member_count,
+                                   .message_count = reading->wave.message_count,
+                                   .chosen = {keys, chosen.count},
+                                   .is_triaged = is_triaged};
+}
+
+struct finding_job {
+    struct read_job read; /* First. */
+    struct report report;
+    const struct contained_mail *mail;
+    /* In the report's arena. */
+    union alert_numbers alerts;
+    union alert_numbers *out;
+    call_step found;
+};
+
+static bool has_sender(const struct contained_mail *mail, struct slice sender)
 {
     bool found = false;
-    for (size_t i = 0; i < reading->member_count && !found; i++) {
-        found = slice_equal_caseless(
-            slice_cut(reading->members[i].message.sender, STORE_ALERT_TEXT_SIZE_MAX), sender);
+    for (size_t i = 0; i < mail->count && !found; i++) {
+        found = slice_equal_caseless(slice_cut(mail->messages[i].sender, STORE_ALERT_TEXT_SIZE_MAX),
+                                     sender);
     }
     return found;
 }
 
-/* A message that was split or rewritten is in the campaign as its copies. */
-static bool is_chosen(struct report *report, const struct wave_reading *reading,
-                      struct codec_list chosen, const struct message_record *reported)
+static bool may_be_settled(const struct contained_mail *mail, const struct alert_view *alert)
 {
-    for (size_t i = 0; i < reading->member_count; i++) {
-        const struct rpc_wave_message *one = &reading->members[i].message;
-        if ((one->mid == reported->mid || reading->members[i].original_mid == reported->mid) &&
+    return alert->finding.kind == ALERT_REPORTED && alert->done_ms == 0 &&
+           (mail->is_triaged || mail->message_count >= alert->finding.count) &&
+           has_sender(mail, alert->finding.value);
+}
+
+/* A message that was split or rewritten is in the campaign as its copies. */
+static bool is_chosen(struct report *report, const struct contained_mail *mail,
+                      const struct message_record *reported)
+{
+    for (size_t i = 0; i < mail->count; i++) {
+        const struct contained_message *one = &mail->messages[i];
+        if ((one->mid == reported->mid || one->original_mid == reported->mid) &&
             slice_equal(one->serial, reported->serial) &&
-            wave_set_has(chosen,
+            wave_set_has(mail->chosen,
                          case_marks_key(&report->arena, one->serial, one->mid, one->sender))) {
             return true;
         }
@@ -87,8 +130,8 @@ static bool is_chosen(struct report *report, const struct wave_reading *reading,
     return false;
 }
 
-static bool has_chosen_mail(struct report *report, const struct wave_reading *reading,
-                            struct codec_list chosen, uint64_t alert)
+static bool has_chosen_mail(struct report *report, const struct contained_mail *mail,
+                            uint64_t alert)
 {
     struct rpc_triage_query stored = {.alert = alert};
     bool is_unconfirmed;
@@ -97,30 +140,57 @@ static bool has_chosen_mail(struct report *report, const struct wave_reading *re
         return false;
     }
     const struct triage_identity identity = triage_identify(report, &stored.mails, &gaps);
-    return identity.key != TRIAGE_NOT_FOUND && is_chosen(report, reading, chosen, &identity.record);
+    return identity.key != TRIAGE_NOT_FOUND && is_chosen(report, mail, &identity.record);
 }
 
-union alert_numbers alert_closing_find_contained(struct report *report,
-                                                 const struct wave_reading *reading,
-                                                 struct codec_list chosen, bool is_triaged)
+static struct status find_settled(struct read_job *read)
 {
+    struct finding_job *job = (struct finding_job *)read;
+    struct report *report = &job->report;
     struct codec_list alerts = {0};
-    union alert_numbers found = {0};
-    if (failed(report->status) ||
-        failed(store_flushed_alerts(report->store, &report->arena, &alerts))) {
-        return found;
-    }
-    found.items = arena_alloc(&report->arena, RPC_ALERTS_MAX, sizeof *found.items);
+    report->status = store_flushed_alerts(report->store, &report->arena, &alerts);
     report->end_at_ms = clock_monotonic_ms() + FINDING_MS;
-    for (size_t i = 0; i < alerts.count && found.count < RPC_ALERTS_MAX; i++) {
+    job->alerts.items = arena_alloc(&report->arena, RPC_ALERTS_MAX, sizeof *job->alerts.items);
+    job->alerts.count = 0;
+    for (size_t i = 0; i < alerts.count && job->alerts.count < RPC_ALERTS_MAX; i++) {
         const struct alert_view *alert = (const struct alert_view *)alerts.items + i;
-        if (alert->finding.kind == ALERT_REPORTED && alert->done_ms == 0 &&
-            (is_triaged || reading->wave.message_count >= alert->finding.count) &&
-            has_sender(reading, alert->finding.value) &&
-            has_chosen_mail(report, reading, chosen, alert->number)) {
-            found.items[found.count++].number = alert->number;
+        if (may_be_settled(job->mail, alert) && has_chosen_mail(report, job->mail, alert->number)) {
+            job->alerts.items[job->alerts.count++].number = alert->number;
         }
     }
-    report->status = OK;
-    return found;
+    return OK;
+}
+
+/* The case is stored, so a read that has failed does not fail the call. */
+static struct status on_found(struct read_job *read)
+{
+    const struct finding_job *job = (const struct finding_job *)read;
+    struct call *call = read->call;
+    if (call->answered) {
+        return OK;
+    }
+    job->out->items = arena_alloc(&call->arena, job->alerts.count, sizeof *job->out->items);
+    job->out->count = job->alerts.count;
+    for (size_t i = 0; i < job->alerts.count; i++) {
+        job->out->items[i] = job->alerts.items[i];
+    }
+    return job->found(call);
+}
+
+struct status alert_closing_find_contained(struct call *call, const struct contained_mail *mail,
+                                           union alert_numbers *out, call_step found)
+{
+    static const struct read_kind kind = {
+        .run = find_settled, .done = on_found, .may_reach = true, .is_always_done = true};
+    struct alert_counters counters;
+    if (mail->chosen.count == 0 || failed(store_alert_counters(call->daemon->store, &counters)) ||
+        counters.open == 0) {
+        return found(call);
+    }
+    struct finding_job *job = reads_create(call, &kind, sizeof *job);
+    report_read_init(&job->report, &job->read);
+    job->mail = mail;
+    job->out = out;
+    job->found = found;
+    return reads_begin(&job->read, OK);
 }

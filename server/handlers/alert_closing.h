@@ -17,12 +17,40 @@
 MUST_USE struct status alert_closing_begin(struct call *call, union alert_numbers alerts,
                                            struct slice note, call_step closed);
 
-/* The open alerts of reported mail that a containment settles: their reported email is among `chosen`, the result of
- * wave_case_list_chosen(). A triage finds a whole campaign. A typed search may find a part of one, so without
- * `is_triaged` it must also have as many messages as the alert. On a worker thread; the list lies in the report's
- * arena. An alert that cannot be judged stays open, and does not fail the report. */
-union alert_numbers alert_closing_find_contained(struct report *report,
-                                                 const struct wave_reading *reading,
-                                                 struct codec_list chosen, bool is_triaged);
+struct contained_message {
+    struct slice serial;
+    uint64_t mid;
+    /* As in struct wave_member. */
+    uint64_t original_mid;
+    struct slice sender;
+};
+
+/* What alert_closing_find_contained() needs of a campaign. It is empty if it is zero. */
+struct contained_mail {
+    struct contained_message *messages;
+    size_t count;
+    /* Of the whole campaign, as in struct rpc_wave. */
+    uint64_t message_count;
+    /* The result of wave_case_list_chosen(). */
+    struct codec_list chosen;
+    bool is_triaged;
+};
+
+/* The result lies in `arena`. */
+struct contained_mail alert_closing_copy_mail(struct arena *arena,
+                                              const struct wave_reading *reading,
+                                              struct codec_list chosen, bool is_triaged);
+
+/*
+ * Find the open alerts of reported mail that a containment settles, put them into `*out`, and call `found`. Their
+ * reported email is among the chosen ones. A triage finds a whole campaign. A typed search may find a part of one, so
+ * without `is_triaged` it must also have as many messages as the alert. An alert that cannot be judged stays open.
+ *
+ * Call it after the case is stored. A report that is counted before that is then found here, and the command of a
+ * later one knows the case or is overtaken. `mail` and `out` must last as long as the call. Returns as a handler does.
+ */
+MUST_USE struct status alert_closing_find_contained(struct call *call,
+                                                    const struct contained_mail *mail,
+                                                    union alert_numbers *out, call_step found);
 
 #endif

@@ -10,6 +10,7 @@
 #include "archive/archiver.h"
 #include "base/clock.h"
 #include "catalogue/link.h"
+#include "catalogue/refusals.h"
 #include "catalogue/requests.h"
 #include "catalogue/site.h"
 #include "handlers.h"
@@ -380,6 +381,26 @@ static struct status on_expired(struct call *call)
     return call_reply(call, &change->answer);
 }
 
+/* The retention is stored by now, so the call cannot begin anew. */
+static struct status expire_again(struct call *call)
+{
+    const struct retention_change *change = call->state;
+    struct archive_view view = {0};
+    const struct status status = read_view(call, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct archive_expiry expiry =
+        archive_expiry_plan(call->daemon->store, &view, view.retention_days, clock_now_ms());
+    if (expiry.sum.count != change->command.count) {
+        return fail_as(STATUS_REFUSED,
+                       CODED_ARCHIVE_EXPIRY_DIFFERS(expiry.sum.count, change->command.count));
+    }
+    struct command command = {.type = COMMAND_ARCHIVE_EXPIRE,
+                              .body.archive_expire = expiry.command};
+    return call_propose(call, &command, on_expired);
+}
+
 static struct status on_retained(struct call *call)
 {
     const struct retention_change *change = call->state;
@@ -388,7 +409,7 @@ static struct status on_retained(struct call *call)
     }
     struct command command = {.type = COMMAND_ARCHIVE_EXPIRE,
                               .body.archive_expire = change->command};
-    call->part_done = true;
+    call->overtaken = expire_again;
     return call_propose(call, &command, on_expired);
 }
 
@@ -433,6 +454,14 @@ struct status handle_archive_forget(struct call *call, const struct rpc_archive_
 {
     struct archive_view view;
     const struct status status = read_view(call, &view);
-    struct command command = {.type = COMMAND_ARCHIVE_FORGET, .body.archive_forget = {in->lost}};
-    return failed(status) ? status : call_propose(call, &command, on_forgotten);
+    if (failed(status)) {
+        return status;
+    }
+    const uint64_t lost = archive_sum_absent(&view.months).count;
+    if (in->lost != lost) {
+        return call_fail_unchanged(
+            call, fail_as(STATUS_REFUSED, CODED_REFUSAL_LOSS_DIFFERS(lost, in->lost)));
+    }
+    struct command command = {.type = COMMAND_ARCHIVE_FORGET, .body.archive_forget = {lost}};
+    return call_propose(call, &command, on_forgotten);
 }

@@ -379,7 +379,8 @@ static struct status change_observables(struct call *call, const struct rpc_case
     }
     struct command command = {.type = type};
     if (type == COMMAND_CASE_ADD) {
-        command.body.case_add = (struct case_add){in->request_id, id, observables, {0}};
+        command.body.case_add = (struct case_add){
+            .request = in->request_id, .casebook = id, .observables = observables};
     } else {
         command.body.case_drop = (struct case_drop){in->request_id, id, observables};
     }

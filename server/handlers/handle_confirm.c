@@ -20,6 +20,7 @@ struct confirming {
     struct rpc_wave_query query;
     /* The case that is added to; 0 for a new one. */
     uint64_t casebook;
+    struct contained_mail mail;
     struct rpc_confirmed answer;
 };
 
@@ -50,9 +51,16 @@ static struct status on_alerts_closed(struct call *call)
     return call_reply(call, &state->answer);
 }
 
+static struct status on_alerts_found(struct call *call)
+{
+    const struct confirming *state = call->state;
+    return alert_closing_begin(call, state->answer.alerts, (struct slice){0}, on_alerts_closed);
+}
+
 static struct status reply(struct call *call, uint64_t casebook, uint64_t batch)
 {
-    struct rpc_confirmed *answer = &((struct confirming *)call->state)->answer;
+    struct confirming *state = call->state;
+    struct rpc_confirmed *answer = &state->answer;
     struct status status = case_view(call, casebook, &answer->casebook);
     if (!failed(status) && batch != 0) {
         status = batch_progress_read(call, batch, &answer->progress);
@@ -60,7 +68,7 @@ static struct status reply(struct call *call, uint64_t casebook, uint64_t batch)
     if (failed(status)) {
         return status;
     }
-    return alert_closing_begin(call, answer->alerts, (struct slice){0}, on_alerts_closed);
+    return alert_closing_find_contained(call, &state->mail, &answer->alerts, on_alerts_found);
 }
 
 static struct status reply_stored(struct call *call, const struct action_view *first)
@@ -107,7 +115,7 @@ static struct status propose(struct call *call, struct command *filing)
 static struct status read_campaign(struct call *call)
 {
     struct confirming *state = call->state;
-    return wave_read_for_case(call, &state->query, propose, &state->answer.alerts);
+    return wave_read_for_case(call, &state->query, propose, &state->mail);
 }
 
 struct status handle_case_confirm(struct call *call, const struct rpc_confirmation *in)

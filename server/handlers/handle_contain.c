@@ -60,7 +60,7 @@ struct containing {
     case_filing file;
     void *earlier_state;
     /* As wave_read_for_case() has it. */
-    union alert_numbers *settled;
+    struct contained_mail *contained;
 };
 
 struct wave_job {
@@ -77,7 +77,6 @@ struct wave_job {
     struct wave_blocks offer;
     /* For case.contain: wave_case_list_chosen(). */
     struct codec_list chosen;
-    union alert_numbers settled;
     /* That the campaign has already, or 0. */
     uint64_t casebook;
 };
@@ -260,7 +259,8 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
 {
     const struct containing *containing = call->state;
     struct case_add add = {.request = containing->query.request_id,
-                           .observables = containing->observables};
+                           .observables = containing->observables,
+                           .audit_seen = store_audit_last(call->daemon->store)};
     struct rpc_wave kept = *wave;
     struct buffer merged = {0};
     struct status status = case_find(call, containing->query.casebook, &add.casebook);
@@ -668,8 +668,6 @@ static void work_out_plan(struct wave_job *job)
     if (!job->is_plan) {
         job->chosen = wave_case_list_chosen(&job->report.arena, &job->reading, job->groups,
                                             &containing->query);
-        job->settled = alert_closing_find_contained(&job->report, &job->reading, job->chosen,
-                                                    is_triaged(containing));
         return;
     }
     job->casebook = wave_case_find(&job->report, message);
@@ -737,17 +735,15 @@ static struct status use_wave(struct read_job *read)
     if (job->is_plan) {
         return make_plan(call, job);
     }
-    if (containing->settled != NULL && job->settled.count > 0) {
-        const size_t size = job->settled.count * sizeof *job->settled.items;
-        containing->settled->items =
-            memcpy(arena_alloc(&call->arena, 1, size), job->settled.items, size);
-        containing->settled->count = job->settled.count;
+    if (containing->contained != NULL) {
+        *containing->contained = alert_closing_copy_mail(&call->arena, &job->reading, job->chosen,
+                                                         is_triaged(containing));
     }
     return open_case(call, wave, job->chosen);
 }
 
 struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
-                                 case_filing file, union alert_numbers *settled)
+                                 case_filing file, struct contained_mail *contained)
 {
     /* A release takes the mark of known phishing off the mail, even if it frees no copy. */
     const struct status allowed = file != NULL && in->releases ? action_check_role(call) : OK;
@@ -757,7 +753,7 @@ struct status wave_read_for_case(struct call *call, const struct rpc_wave_query 
     static const struct read_kind kind = {.run = run_job, .done = use_wave, .may_reach = true};
     struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
     *containing = (struct containing){
-        .query = *in, .file = file, .earlier_state = call->state, .settled = settled};
+        .query = *in, .file = file, .earlier_state = call->state, .contained = contained};
     call->state = containing;
     struct wave_job *job = reads_create(call, &kind, sizeof *job);
     report_read_init(&job->report, &job->read);

@@ -369,7 +369,7 @@ struct status handle_credentials_select(struct call *call, const struct rpc_cred
     }
     struct command command = {
         .type = COMMAND_CREDENTIAL_SELECT,
-        .body.credential_select = {.name = in->name},
+        .body.credential_select = {.name = in->name, .audit_seen = store_audit_last(store)},
     };
     return call_change(call, &command, "selected%.*s", SLICE_ARG(lost));
 }

@@ -410,8 +410,9 @@ struct status handle_entry_accept(struct call *call, const struct rpc_entry_acce
     if (is_unregistered && !visits_have_level(call->daemon, ENTRY_OVERRULE_LEVEL)) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
-    struct command command = {.type = COMMAND_ENTRY_ACCEPT,
-                              .body.entry_accept = {in->name, in->reason}};
+    struct command command = {
+        .type = COMMAND_ENTRY_ACCEPT,
+        .body.entry_accept = {in->name, in->reason, store_audit_last(call->daemon->store)}};
     call->options.comment = in->reason;
     return call_change(call, &command,
                        "Accepted. Until muster sees something else there, it goes by what you "

@@ -241,7 +241,7 @@ static struct status on_chosen(struct read_job *read)
         return call_reply(call, figures);
     }
     if (undoing->choice.last_sequence > undoing->deletion.seen) {
-        return call_refuse(call, REFUSAL_MARK_MOVED);
+        return call_repeat(call); /* One of the messages has just got another record. */
     }
     struct command command = {.type = COMMAND_RECORDS_UNDO,
                               .body.records_undo = {.deletion = undoing->deletion,

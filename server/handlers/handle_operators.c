@@ -171,6 +171,7 @@ struct status handle_operator_add(struct call *call, const struct rpc_operator_a
                 .role = role,
                 .fingerprint = {.data = fingerprint, .size = sizeof fingerprint},
                 .not_after_ms = added->not_after_ms,
+                .is_new = !added->replaced,
             },
     };
     return call_change_reply(call, &command, added);

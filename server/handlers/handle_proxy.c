@@ -91,7 +91,8 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
     }
     struct command command = {.type = COMMAND_PROXY_ENABLE,
                               .body.proxy_enable = {row.hash, in->operators, in->viewers,
-                                                    in->helpdesk, in->sign_out, in->allow_delete}};
+                                                    in->helpdesk, in->sign_out, in->allow_delete,
+                                                    store_audit_last(call->daemon->store)}};
     return call_change_reply(call, &command, answer);
 }
 

@@ -456,6 +456,7 @@ static struct status on_web_hashed(struct call *call, struct status status, stru
                 .role = added->role,
                 .fingerprint = {.data = fingerprint, .size = sizeof fingerprint},
                 .not_after_ms = OPERATOR_NO_CERTIFICATE,
+                .is_new = true,
             },
     };
     return call_propose(call, &command, on_web_put);

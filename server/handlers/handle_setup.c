@@ -45,7 +45,8 @@ struct status handle_setup_set(struct call *call, const struct rpc_setup *in)
         .type = COMMAND_SETUP_SET,
         .body.setup_set = {in->syslog, in->gateways, in->timezone, in->page, in->notify,
                            in->smtp.size > 0 ? in->smtp : row.smtp,
-                           in->copy_to.size > 0 ? in->copy_to : row.copy_to},
+                           in->copy_to.size > 0 ? in->copy_to : row.copy_to,
+                           store_audit_last(call->daemon->store)},
     };
     return call_change(call, &command,
                        "Stored. Run `muster setup` on each host to apply it there.");

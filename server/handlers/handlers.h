@@ -17,6 +17,7 @@
 #include "protocol/method_table.h"
 
 struct call;
+struct contained_mail;
 union alert_numbers;
 
 /* handle_NAME() for each row of protocol/method_table.h. One that takes another type does not compile. */
@@ -43,10 +44,10 @@ struct command;
 /* The command is valid until the function returns. */
 typedef struct status (*case_filing)(struct call *call, struct command *command);
 /* Reads the campaign, and gives `file` the command that makes or extends its case. `call->state` is then as before.
- * Without `file`, the call is answered with a plan. `settled`, if not NULL, lies in the call's arena, and gets the
- * alerts that the containment closes. */
+ * Without `file`, the call is answered with a plan. `contained`, if not NULL, lies in the call's arena, and gets the
+ * campaign's mail. */
 MUST_USE struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
-                                          case_filing file, union alert_numbers *settled);
+                                          case_filing file, struct contained_mail *contained);
 /* Whether the params of case.confirm delete mail. Params that cannot be read count as if they did. */
 bool confirmation_deletes(struct call *call);
 struct rpc_own_domains;

@@ -248,10 +248,10 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
         return OK;
     }
     /* A turn may have ended before its command was applied. That report must not be moved. */
-    if (!collector->check.is_stored) {
+    if (!collector->check.is_answered) {
         collector->check.taken_uid = 0;
     }
-    collector->check.is_stored = false;
+    collector->check.is_answered = false;
     const struct status status =
         collector->check.stage == CHECK_NONE ? begin_check(collector, chore->daemon) : OK;
     if (failed(status)) {
@@ -259,6 +259,7 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
         return status;
     }
     reset_sorter(collector);
+    collector->check.audit_seen = store_audit_last(chore->daemon->store);
     collector->reach = (struct archive_reach){0};
     archive_reach_begin(&collector->reach, chore->daemon, now_ms + ARCHIVE_MS);
     collector->reach.may_wait = true;
@@ -272,6 +273,7 @@ static struct status on_worked(struct chore *chore, struct status status)
         return OK;
     }
     if (!failed(status) && collector->sorter.has_command) {
+        collector->sorter.take.audit_seen = collector->check.audit_seen;
         const struct command command = {.type = COMMAND_MAILBOX_TAKE,
                                         .body.mailbox_take = collector->sorter.take};
         fault_step(FAULT_MAILBOX_PROPOSE);
@@ -290,15 +292,27 @@ static void release_turn(struct chore *chore)
     arena_release(&collector->sorter.report.arena);
 }
 
+/* The next turn sorts the same email, or counts the same campaign, by the new state. */
+static void step_back(struct collector *collector)
+{
+    if (collector->check.stage == CHECK_RECOUNTING) {
+        collector->recounted--;
+    } else {
+        collector->check.site.taken.next--;
+    }
+}
+
 static struct status on_answer(struct chore *chore, struct status status,
                                struct apply_outcome outcome)
 {
     struct collector *collector = chore->owner;
-    if (failed(status)) {
+    if (outcome.refusal == REFUSAL_OVERTAKEN) {
+        step_back(collector);
+    } else if (failed(status)) {
         end_check(collector, status);
         return OK;
     }
-    collector->check.is_stored = true;
+    collector->check.is_answered = true;
     collector->check.is_set_aside |= outcome.value != 0;
     chore_step(chore, clock_monotonic_ms());
     return OK;

@@ -9,6 +9,7 @@
  *   2. The thread decides what becomes of the report (report_sorter.h).
  *   3. The command mailbox_take counts it, unless the state knows the SHA-256 of its bytes.
  *      Each further email that is attached to the report takes steps 2 and 3 in a turn of its own.
+ *      If a case was stored since the turn began, the command is overtaken, and step 2 is repeated.
  *   4. The next turn moves it to another folder.
  *
  * After a crash or a change of leader before step 4, the report is fetched again, and step 3 changes nothing. Neither a
@@ -41,10 +42,12 @@ struct mailbox_check {
     uint64_t unlisted;
     uint64_t uids[IMAP_WINDOW_MAX];
     size_t uid_count;
-    /* The report of the last command, or 0. It is moved once it `is_stored`. */
+    /* The report of the last command, or 0. It is moved once the command `is_answered`, and no email of it is left. */
     uint64_t taken_uid;
-    bool is_stored;
+    bool is_answered;
     bool is_set_aside;
+    /* Where the audit ended when the turn began. */
+    uint64_t audit_seen;
     /* The reports that stay. */
     uint64_t waiting;
     /* The time that counting campaigns again has taken. */

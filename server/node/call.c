@@ -18,12 +18,14 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "catalogue/calls.h"
+#include "catalogue/link.h"
 #include "daemon.h"
 #include "protocol/answer_notes.h"
 #include "protocol/rpc_failure.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
-#define REPEATS_MAX 10  /* One a tick. The leader takes a new key into use within a tick or two. */
+#define KEY_REPEATS_MAX                                                                            \
+    10 /* One a tick. The leader takes a new key into use within a tick or two. */
 
 static void call_destroy(struct call *call)
 {
@@ -292,19 +294,39 @@ static struct status fail_proposal(struct call *call, struct status status)
     return status;
 }
 
-/* With key_changed, a secret of the call was encrypted just before the cluster key changed. Run again, the handler
- * uses the new key. */
-static void refuse_proposal(struct call *call, enum refusal refusal)
+static struct status fail_unrepeated(struct call *call)
 {
-    if (refusal != REFUSAL_KEY_CHANGED || !call->row->secret_params || call->part_done ||
-        call->answered || call->route_again == NULL || call->repeats == REPEATS_MAX ||
-        call->daemon->phase != DAEMON_RUNNING) {
-        call_refuse(call, refusal);
-        return;
+    if (call->part_done) {
+        return fail_as(STATUS_UNKNOWN, CODED_CALL_UNFINISHED(call->row->name));
+    }
+    return call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_LINK_NODE_STOPPING()));
+}
+
+static bool may_repeat(const struct call *call)
+{
+    return !call->part_done && !call->answered && call->route_again != NULL &&
+           call->daemon->phase == DAEMON_RUNNING;
+}
+
+struct status call_repeat(struct call *call)
+{
+    if (!may_repeat(call)) {
+        return fail_unrepeated(call);
     }
     call->changing = false;
     call->awaits_repeat = true;
     call_hold(call);
+    return OK;
+}
+
+/* With key_changed, a secret of the call was encrypted just before the cluster key changed. Run again, the handler
+ * uses the new key. */
+static struct status refuse_proposal(struct call *call, enum refusal refusal)
+{
+    const bool needs_new_key = refusal == REFUSAL_KEY_CHANGED && call->row->secret_params &&
+                               may_repeat(call) && call->repeats < KEY_REPEATS_MAX;
+    return refusal == REFUSAL_OVERTAKEN || needs_new_key ? call_repeat(call)
+                                                         : call_refuse(call, refusal);
 }
 
 static void on_proposed(struct proposal *proposal, struct status status, struct outcome outcome)
@@ -320,7 +342,7 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
         call_release(call);
         return;
     } else if (outcome.code != REFUSAL_NONE) {
-        refuse_proposal(call, (enum refusal)outcome.code);
+        call_fail_if(call, refuse_proposal(call, (enum refusal)outcome.code));
     } else {
         call->part_done = true;
         call->applied_value = outcome.value;
@@ -455,7 +477,7 @@ static void repeat(struct call *call)
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (call->daemon->phase != DAEMON_RUNNING) {
-        call_refuse(call, REFUSAL_KEY_CHANGED);
+        call_fail(call, fail_unrepeated(call));
     } else {
         call_fail_if(call, call->route_again(call));
     }

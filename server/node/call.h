@@ -74,11 +74,12 @@ struct call {
     struct arena arena;      /* For the handler. */
     uint64_t deadline_at_ms; /* On the monotonic clock. */
     bool answered;
-    bool changing;      /* Proposed: a time-out means "outcome unknown". */
-    bool part_done;     /* Of what it changes: a failure means "outcome unknown", too. */
-    bool is_passed_on;  /* By another member, to this one. */
-    bool retried;       /* Forwarded a second time. */
-    bool awaits_repeat; /* It met a change of the cluster key, and is held for call_sweep(). */
+    bool changing;     /* Proposed: a time-out means "outcome unknown". */
+    bool part_done;    /* Of what it changes: a failure means "outcome unknown", too. */
+    bool is_passed_on; /* By another member, to this one. */
+    bool retried;      /* Forwarded a second time. */
+    bool
+        awaits_repeat; /* It was overtaken, or met a new cluster key, and is held for call_sweep(). */
     unsigned repeats;
     call_step route_again; /* The dispatcher's. */
     unsigned pending;      /* Started and not yet come back. */
@@ -92,8 +93,8 @@ struct call {
     const void *result;     /* Of call_change_reply(). */
     /* Optional: a command that was proposed has failed or was refused. The call is answered. */
     void (*not_applied)(struct call *call);
-    /* Optional: the command was refused as overtaken, and the call is not answered. This step reads again and proposes
-     * again. Neither `applied` nor `not_applied` is called for the refused command. */
+    /* Optional, instead of call_repeat(): the command was overtaken, and the call is not answered. This step reads again
+     * and proposes again; `not_applied` is not called. A call that has changed something already needs one. */
     call_step overtaken;
     /* Optional: a result goes out to the caller; these are its bytes. */
     void (*on_result)(struct call *call, struct slice result);
@@ -118,7 +119,7 @@ MUST_USE struct status call_decode(struct call *call);
 /* A connection is gone: its calls go on, but nobody is answered. */
 void call_detach_all(struct daemon *daemon, const void *connection);
 
-/* Answer every call whose deadline passed, and repeat those that met a change of the cluster key. */
+/* Answer every call whose deadline passed, and repeat those that wait for that. */
 void call_sweep(struct daemon *daemon, uint64_t now_ms);
 
 /* ---- For handlers ---- */
@@ -148,9 +149,14 @@ void call_relay(struct call *call, struct slice result);
 
 /*
  * Propose a command; the stamp is filled in. `applied` is called when it was applied and the state
- * did not refuse; every other outcome is answered here. The command's slices are not needed after.
+ * did not refuse; an overtaken call is repeated, and every other outcome is answered here. The command's slices
+ * are not needed after.
  */
 struct status call_propose(struct call *call, struct command *command, call_step applied);
+
+/* What the handler has read no longer holds. It runs again from its beginning with the next tick, as often as the
+ * call's deadline allows. Returns as a handler does. */
+struct status call_repeat(struct call *call);
 
 /* Propose a command, and once it is applied, answer as call_done() does. */
 struct status call_change(struct call *call, struct command *command, const char *format, ...)

@@ -68,6 +68,10 @@ static void on_proposed(void *argument, struct status status, struct apply_outco
     if (chore->row->on_answer != NULL) {
         status = chore->row->on_answer(chore, status, outcome);
     }
+    if (status.code == STATUS_REFUSED && outcome.refusal == REFUSAL_OVERTAKEN) {
+        chore->next_at_ms = 0;
+        status = OK;
+    }
     end_step(chore, status);
 }
 

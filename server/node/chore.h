@@ -21,6 +21,8 @@
  *                part (daemon_fail()). So a step must not pass on that code from anything but the store.
  *   Failure      Any other failure that a step on the loop returns is logged, and the chore rests for `retry_ms`.
  *                A chore that reports its failures in another way returns OK.
+ *   Overtaken    A command that was overtaken (store/apply/precondition.h) is no failure, even if `on_answer` returns
+ *                its status. The rest ends, so that the next turn reads again.
  *   Leadership   A leader's chore begins only on the leader. If the node no longer leads when the thread is back,
  *                `on_worked` is left out.
  *   Stop         Once the daemon stops or is suspended, no turn begins, and `on_worked` is left out, too. A thread is

@@ -98,16 +98,13 @@ static void note_deleted(struct deleter *deleter, const struct records_delete *c
 
 /* ---- Proposing ---- */
 
-/* A round that was overtaken has not failed. */
 static struct status end_proposal(struct deleter *deleter, const struct records_delete *command,
-                                  struct status status, struct apply_outcome outcome)
+                                  struct status status)
 {
-    const bool is_overtaken =
-        status.code == STATUS_REFUSED && outcome.refusal == REFUSAL_MARK_MOVED;
-    if (failed(status) && !is_overtaken) {
+    if (failed(status)) {
         return status;
     }
-    if (!is_overtaken && command->records.count > 0) {
+    if (command->records.count > 0) {
         note_deleted(deleter, command);
     }
     /* At records_max some more have always arrived. They can wait for the next second. */
@@ -123,7 +120,8 @@ static struct status on_applied(struct chore *chore, struct status status,
                                 struct apply_outcome outcome)
 {
     struct deleter *deleter = chore->owner;
-    return end_proposal(deleter, &deleter->round.command, status, outcome);
+    (void)outcome;
+    return end_proposal(deleter, &deleter->round.command, status);
 }
 
 /* If consensus does not take it, as on a full disk, the next round chooses again. */
@@ -139,7 +137,10 @@ static struct status on_proven_applied(struct chore *chore, struct status status
                                        struct apply_outcome outcome)
 {
     struct deleter *deleter = chore->owner;
-    return end_proposal(deleter, &deleter->proving.command, status, outcome);
+    if (outcome.refusal == REFUSAL_OVERTAKEN) {
+        deleter->chore.next_at_ms = 0; /* The other chore chooses. */
+    }
+    return end_proposal(deleter, &deleter->proving.command, status);
 }
 
 static struct status prove(struct chore *chore)
@@ -265,6 +266,7 @@ static bool find_upkeep(struct daemon *daemon, const struct deletion_rules *rule
         *out = (struct command){.type = COMMAND_OUTBOX_LIMIT, .body.outbox_limit = {outbox_max}};
     } else if (rules->has_new_limits) {
         *out = (struct command){.type = COMMAND_LIMITS_SET, .body.limits_set = rules->limits};
+        out->body.limits_set.audit_seen = store_audit_last(daemon->store);
     } else if (store_tidying_due(daemon->store)) {
         *out = (struct command){.type = COMMAND_RECORDS_DELETE};
     } else {
@@ -409,7 +411,10 @@ void deleter_hurry(struct deleter *deleter)
 
 void deleter_await_confirmation(struct deleter *deleter)
 {
-    deleter->awaits_until_ms = clock_monotonic_ms() + CONFIRMATION_MS_MAX;
+    uint64_t level = 0;
+    if (failed(store_level(deleter->chore.daemon->store, &level)) || level < PRECONDITION_LEVEL) {
+        deleter->awaits_until_ms = clock_monotonic_ms() + CONFIRMATION_MS_MAX;
+    }
 }
 
 void deleter_wake(struct deleter *deleter)

@@ -138,7 +138,8 @@ void deleter_hurry(struct deleter *deleter);
 void deleter_wake(struct deleter *deleter);
 
 /* Begin no round until deleter_wake(), or for some seconds. Limits that a round reads while a confirmation is on its way
- * through the log would be applied after it, and undo it. */
+ * through the log would be applied after it, and undo it. From PRECONDITION_LEVEL on, such a limits_set is overtaken,
+ * and this does nothing. */
 void deleter_await_confirmation(struct deleter *deleter);
 
 #endif

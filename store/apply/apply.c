@@ -1,5 +1,5 @@
 /*
- * Applying one command: the switch over all of them, and the audit line beside what they do.
+ * Applying one command: its precondition, the switch over all of them, and the audit line beside what they do.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,13 +9,14 @@
 
 #include "audit.h"
 #include "exposure.h"
+#include "precondition.h"
 #include "rows/record_store.h"
 #include "rows/rows.h"
 
 static enum refusal dispatch(struct apply *apply, const struct command *command)
 {
     switch (command->type) {
-#define ROW(type, number, name, level, target, field)                                              \
+#define ROW(type, number, name, level, read, target, field)                                        \
     case type: return apply_##name(apply, &command->body.name);
         COMMANDS(ROW)
 #undef ROW
@@ -43,7 +44,11 @@ static enum refusal carry_out(struct apply *apply, const struct command *command
     if (!initialised(apply->txn) && command->type != COMMAND_CLUSTER_INIT) {
         return REFUSAL_NOT_IN_CLUSTER;
     }
-    return above_level(apply, command->type) ? REFUSAL_LEVEL : dispatch(apply, command);
+    if (above_level(apply, command->type)) {
+        return REFUSAL_LEVEL;
+    }
+    const enum refusal refusal = precondition_check(apply, command);
+    return refusal != REFUSAL_NONE ? refusal : dispatch(apply, command);
 }
 
 void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
@@ -68,9 +73,12 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
     if (may_widen) {
         exposure_compare(&apply, &exposure);
     }
-    if (audited && !apply.is_repetition && (initialised(txn) || refusal == REFUSAL_NONE)) {
-        audit_write(txn, index, command, target, refusal);
+    /* An overtaken command is proposed again, and gets its line then. */
+    const enum refusal recorded = precondition_recorded(txn, command->type, refusal);
+    if (audited && !apply.is_repetition && recorded != REFUSAL_OVERTAKEN &&
+        (initialised(txn) || refusal == REFUSAL_NONE)) {
+        audit_write(txn, index, command, target, recorded);
     }
-    mix_u64(&txn->head->mix, (uint64_t)command->type << 32U | (uint64_t)refusal);
+    mix_u64(&txn->head->mix, (uint64_t)command->type << 32U | (uint64_t)recorded);
     *out = (struct apply_outcome){.refusal = (uint32_t)refusal, .value = apply.value};
 }

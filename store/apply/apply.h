@@ -3,7 +3,7 @@
  *
  * Every function here is a function of the transaction, the stamp and the command alone, so that
  * all replicas come to the same state. Each checks first and writes after: a refusal has
- * written nothing.
+ * written nothing. Each may rely on its precondition (precondition.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -30,7 +30,7 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
                    const struct command *command, struct apply_outcome *out);
 
 /* Carry out one command; in apply_*.c and checkpoint.c. */
-#define ROW(type, number, name, level, target, field)                                              \
+#define ROW(type, number, name, level, read, target, field)                                        \
     enum refusal apply_##name(struct apply *apply, const struct name *command);
 COMMANDS(ROW)
 #undef ROW

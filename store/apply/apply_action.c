@@ -8,6 +8,7 @@
 #include "apply.h"
 #include "audit.h"
 #include "catalogue/remedies.h"
+#include "precondition.h"
 #include "rows/action_row.h"
 #include "rows/block_expiry_row.h"
 #include "rows/case_row.h"
@@ -304,6 +305,16 @@ static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uin
     postpone_expiry(apply, remedy, apply->value);
 }
 
+/* apply_remedy_ask() answers a request that is repeated or invalid. */
+enum refusal precondition_remedy_ask(struct apply *apply, const struct remedy_ask *remedy)
+{
+    if (remedy_is_listing(remedy->remedy) || !is_valid_remedy(remedy) ||
+        action_row_find(apply->txn, remedy->ask.request_id) != 0) {
+        return REFUSAL_NONE;
+    }
+    return is_entry_replaced(apply->txn, remedy) ? REFUSAL_APPLIANCE_CHANGED : REFUSAL_NONE;
+}
+
 enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *remedy)
 {
     if (!is_valid_remedy(remedy)) {
@@ -315,9 +326,6 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
     }
     if (action_row_find(apply->txn, remedy->ask.request_id) != 0) {
         return REFUSAL_NONE;
-    }
-    if (!remedy_is_listing(remedy->remedy) && is_entry_replaced(apply->txn, remedy)) {
-        return REFUSAL_APPLIANCE_CHANGED;
     }
     if (!remedy_is_listing(remedy->remedy) && is_message_taken(apply->txn, remedy)) {
         return REFUSAL_MESSAGE_TAKEN;
@@ -489,6 +497,11 @@ static const struct codec_field containment_fields[] = {
     CODEC_NESTED(struct containment, 3, batch, CODEC_MESSAGE, 0, &remedies_ask_codec),
 };
 COMMAND_CODEC(containment);
+
+enum refusal precondition_containment(struct apply *apply, const struct containment *containment)
+{
+    return precondition_case_add(apply, &containment->addition);
+}
 
 /* A refusal must have written nothing. So the batch is checked first, and added last. */
 enum refusal apply_containment(struct apply *apply, const struct containment *containment)

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "precondition.h"
 #include "rows/alert_row.h"
 
 /* ---- Alerts ---- */
@@ -62,12 +63,18 @@ static const struct codec_field alerts_raise_fields[] = {
 };
 COMMAND_CODEC(alerts_raise);
 
+enum refusal precondition_alerts_raise(struct apply *apply, const struct alerts_raise *raise)
+{
+    struct alert_counters counters;
+    alert_counters_get(apply->txn, &counters);
+    return raise->after == counters.mark ? REFUSAL_NONE : REFUSAL_OVERTAKEN;
+}
+
 enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *raise)
 {
     struct alerts alerts = {.apply = apply};
     alert_counters_get(apply->txn, &alerts.counters);
-    if (raise->after != alerts.counters.mark || raise->through < raise->after ||
-        raise->through > apply->txn->head->export.last_sequence ||
+    if (raise->through < raise->after || raise->through > apply->txn->head->export.last_sequence ||
         (raise->through == raise->after && raise->findings.count > 0)) {
         return REFUSAL_FIELD;
     }

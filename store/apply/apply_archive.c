@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "base/number.h"
+#include "precondition.h"
 #include "rows/archive_row.h"
 #include "rows/rows.h"
 
@@ -46,16 +47,22 @@ static const struct codec_field archive_enable_fields[] = {
 };
 COMMAND_CODEC(archive_enable);
 
-enum refusal apply_archive_enable(struct apply *apply, const struct archive_enable *enable)
+enum refusal precondition_archive_enable(struct apply *apply, const struct archive_enable *enable)
 {
     const struct archive_place *place = &enable->place;
-    struct archive_view row;
     if (place->urls.size == 0 || place->prefix.size == 0 || place->instance.size == 0) {
         return REFUSAL_FIELD;
     }
     if (!key_is_present(apply, enable->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_enable(struct apply *apply, const struct archive_enable *enable)
+{
+    const struct archive_place *place = &enable->place;
+    struct archive_view row;
     if ((enable->version_base != 0 || enable->adopted_before_ms != 0) && !has_ledger(apply->txn)) {
         return REFUSAL_LEVEL;
     }
@@ -81,12 +88,21 @@ static const struct codec_field archive_disable_fields[] = {
 };
 COMMAND_CODEC(archive_disable);
 
-enum refusal apply_archive_disable(struct apply *apply, const struct archive_disable *disable)
+enum refusal precondition_archive_disable(struct apply *apply,
+                                          const struct archive_disable *disable)
 {
     struct archive_view row;
     if (archive_row_get(apply->txn, &row) && row.generation != disable->generation) {
         return REFUSAL_CREDENTIAL_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_disable(struct apply *apply, const struct archive_disable *disable)
+{
+    struct archive_view row;
+    (void)disable;
+    (void)archive_row_get(apply->txn, &row);
     struct archive_place former = {0};
     if (has_ledger(apply->txn)) {
         former = (struct archive_place){.prefix = row.place.prefix, .instance = row.place.instance};
@@ -109,13 +125,21 @@ static const struct codec_field archive_advance_fields[] = {
 };
 COMMAND_CODEC(archive_advance);
 
-enum refusal apply_archive_advance(struct apply *apply, const struct archive_advance *advance)
+enum refusal precondition_archive_advance(struct apply *apply,
+                                          const struct archive_advance *advance)
 {
     struct archive_view row;
     if (!archive_row_get(apply->txn, &row) || row.generation != advance->generation ||
         row.mark != advance->from) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_advance(struct apply *apply, const struct archive_advance *advance)
+{
+    struct archive_view row;
+    (void)archive_row_get(apply->txn, &row);
     if (advance->to < advance->from || advance->to > apply->txn->head->export.last_sequence) {
         return REFUSAL_FIELD;
     }
@@ -145,13 +169,20 @@ static const struct codec_field archive_count_fields[] = {
 };
 COMMAND_CODEC(archive_count);
 
-enum refusal apply_archive_count(struct apply *apply, const struct archive_count *count)
+enum refusal precondition_archive_count(struct apply *apply, const struct archive_count *count)
 {
     struct archive_view row;
     if (!archive_row_get(apply->txn, &row) || row.generation != count->generation ||
         row.ledger_version != count->ledger_version || count->mark > row.mark) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_count(struct apply *apply, const struct archive_count *count)
+{
+    struct archive_view row;
+    (void)archive_row_get(apply->txn, &row);
     row.months = count->months;
     row.ledger_version++;
     row.counted_mark = count->mark;
@@ -166,12 +197,19 @@ static const struct codec_field archive_repair_fields[] = {
 };
 COMMAND_CODEC(archive_repair);
 
-enum refusal apply_archive_repair(struct apply *apply, const struct archive_repair *repair)
+enum refusal precondition_archive_repair(struct apply *apply, const struct archive_repair *repair)
 {
     struct archive_view row;
     if (!archive_row_get(apply->txn, &row) || row.generation != repair->generation) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_repair(struct apply *apply, const struct archive_repair *repair)
+{
+    struct archive_view row;
+    (void)archive_row_get(apply->txn, &row);
     if (row.repaired_at_ms + ARCHIVE_REPAIR_LIFE_MS <= apply->stamp->at_ms) {
         row.repaired = (struct archive_difference){0};
     }
@@ -205,13 +243,20 @@ static const struct codec_field archive_expire_fields[] = {
 };
 COMMAND_CODEC(archive_expire);
 
-enum refusal apply_archive_expire(struct apply *apply, const struct archive_expire *expire)
+enum refusal precondition_archive_expire(struct apply *apply, const struct archive_expire *expire)
 {
     struct archive_view row;
     if (!archive_row_get(apply->txn, &row) || row.retention_days == 0 ||
         archive_sum_due(&row.months, expire).count != expire->count) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_expire(struct apply *apply, const struct archive_expire *expire)
+{
+    struct archive_view row;
+    (void)archive_row_get(apply->txn, &row);
     struct archive_month *lines = row.months.items;
     for (size_t i = 0; i < row.months.count; i++) {
         uint64_t *from_month = lines[i].is_web ? &row.web_from_month : &row.mail_from_month;
@@ -231,13 +276,21 @@ static const struct codec_field archive_forget_fields[] = {
 };
 COMMAND_CODEC(archive_forget);
 
-enum refusal apply_archive_forget(struct apply *apply, const struct archive_forget *forget)
+enum refusal precondition_archive_forget(struct apply *apply, const struct archive_forget *forget)
 {
     struct archive_view row;
     if (!archive_row_get(apply->txn, &row) ||
         archive_sum_absent(&row.months).count != forget->count) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_archive_forget(struct apply *apply, const struct archive_forget *forget)
+{
+    struct archive_view row;
+    (void)forget;
+    (void)archive_row_get(apply->txn, &row);
     struct archive_month *lines = row.months.items;
     for (size_t i = 0; i < row.months.count; i++) {
         lines[i].count -= lines[i].absent_count;
@@ -255,12 +308,20 @@ static const struct codec_field archive_gap_fields[] = {
 };
 COMMAND_CODEC(archive_gap);
 
+enum refusal precondition_archive_gap(struct apply *apply, const struct archive_gap *gap)
+{
+    struct archive_view row;
+    (void)gap;
+    if (!archive_row_get(apply->txn, &row)) {
+        return REFUSAL_OVERTAKEN;
+    }
+    return REFUSAL_NONE;
+}
+
 enum refusal apply_archive_gap(struct apply *apply, const struct archive_gap *gap)
 {
     struct archive_view row;
-    if (!archive_row_get(apply->txn, &row)) {
-        return REFUSAL_MARK_MOVED;
-    }
+    (void)archive_row_get(apply->txn, &row);
     if (gap->lineage > row.gap.lineage) {
         archive_row_open_gap(apply->txn, gap->lineage, apply->stamp->at_ms);
         return REFUSAL_NONE;

@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "case_change.h"
+#include "precondition.h"
 #include "rows/case_difference.h"
 #include "rows/case_row.h"
 
@@ -142,6 +143,7 @@ static const struct codec_field case_add_fields[] = {
                           &observable_codec),
     CODEC_SINCE(struct case_add, 4, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX,
                 STORE_CASE_CAMPAIGN_LEVEL),
+    COMMAND_AUDIT_SEEN(struct case_add, 5),
 };
 COMMAND_CODEC(case_add);
 
@@ -155,6 +157,12 @@ static void resume_with_wave(struct apply *apply, struct case_view *row, struct 
     case_row_put(apply->txn, row);
     case_wave_put(apply->txn, row->id, wave);
     make_current(apply, row->id);
+}
+
+enum refusal precondition_case_add(struct apply *apply, const struct case_add *add)
+{
+    static const enum command_type changes[] = {COMMAND_CASE_ADD, 0};
+    return precondition_audit(apply, add->audit_seen, changes);
 }
 
 enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
@@ -220,6 +228,18 @@ static const struct codec_field case_edit_fields[] = {
 };
 COMMAND_CODEC(case_edit);
 
+/* apply_case_edit() answers a request that is repeated or invalid. */
+enum refusal precondition_case_edit(struct apply *apply, const struct case_edit *edit)
+{
+    struct case_view row;
+    uint32_t value;
+    if (case_request_get(apply->txn, COMMAND_CASE_EDIT, edit->request, &value) ||
+        edit->tlp > TLP_RED || !find(apply, edit->casebook, &row)) {
+        return REFUSAL_NONE;
+    }
+    return edit->revision < row.edited ? REFUSAL_CASE_CHANGED : REFUSAL_NONE;
+}
+
 enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
 {
     struct case_view before;
@@ -231,9 +251,6 @@ enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
     }
     if (!find(apply, edit->casebook, &before)) {
         return REFUSAL_CASE_UNKNOWN;
-    }
-    if (edit->revision < before.edited) {
-        return REFUSAL_CASE_CHANGED;
     }
     struct case_view row = before;
     if (edit->title.size > 0 && before.subject.size > 0) {

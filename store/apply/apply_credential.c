@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "organisation.h"
+#include "precondition.h"
 #include "rows/rows.h"
 
 static bool find_credential(struct apply *apply, struct slice name, struct credential_view *out)
@@ -27,7 +28,7 @@ static const struct codec_field credential_put_fields[] = {
 };
 COMMAND_CODEC(credential_put);
 
-enum refusal apply_credential_put(struct apply *apply, const struct credential_put *put)
+enum refusal precondition_credential_put(struct apply *apply, const struct credential_put *put)
 {
     struct credential_view old = {0};
     if (put->name.size == 0 || put->client_id.size == 0 || put->sealed_password.size == 0) {
@@ -36,10 +37,17 @@ enum refusal apply_credential_put(struct apply *apply, const struct credential_p
     if (!key_is_present(apply, put->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
-    bool known = find_credential(apply, put->name, &old);
+    (void)find_credential(apply, put->name, &old);
     if (put->generation != old.generation + 1) {
         return REFUSAL_CREDENTIAL_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_credential_put(struct apply *apply, const struct credential_put *put)
+{
+    struct credential_view old = {0};
+    bool known = find_credential(apply, put->name, &old);
     struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);
     if (!known && all.count >= STORE_CREDENTIALS_MAX) {
         return REFUSAL_CREDENTIALS_FULL;
@@ -69,8 +77,8 @@ static const struct codec_field credential_verified_fields[] = {
 };
 COMMAND_CODEC(credential_verified);
 
-enum refusal apply_credential_verified(struct apply *apply,
-                                       const struct credential_verified *verified)
+enum refusal precondition_credential_verified(struct apply *apply,
+                                              const struct credential_verified *verified)
 {
     struct credential_view credential;
     if (!find_credential(apply, verified->name, &credential)) {
@@ -78,6 +86,16 @@ enum refusal apply_credential_verified(struct apply *apply,
     }
     if (credential.generation != verified->generation) {
         return REFUSAL_CREDENTIAL_CHANGED;
+    }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_credential_verified(struct apply *apply,
+                                       const struct credential_verified *verified)
+{
+    struct credential_view credential;
+    if (!find_credential(apply, verified->name, &credential)) {
+        return REFUSAL_CREDENTIAL_UNKNOWN;
     }
     credential.verified = verified->valid;
     credential.verified_at_ms = apply->stamp->at_ms;
@@ -94,8 +112,17 @@ enum refusal apply_credential_verified(struct apply *apply,
 
 static const struct codec_field credential_select_fields[] = {
     CODEC_FIELD(struct credential_select, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    COMMAND_AUDIT_SEEN(struct credential_select, 2),
 };
 COMMAND_CODEC(credential_select);
+
+enum refusal precondition_credential_select(struct apply *apply,
+                                            const struct credential_select *select)
+{
+    static const enum command_type changes[] = {COMMAND_CREDENTIAL_PUT, COMMAND_CREDENTIAL_VERIFIED,
+                                                COMMAND_CREDENTIAL_SELECT, 0};
+    return precondition_audit(apply, select->audit_seen, changes);
+}
 
 enum refusal apply_credential_select(struct apply *apply, const struct credential_select *select)
 {
@@ -155,6 +182,7 @@ static const struct codec_field operator_put_fields[] = {
     CODEC_FIELD(struct operator_put, 2, role, CODEC_U64, STORE_ENUM_MAX),
     CODEC_FIELD(struct operator_put, 3, fingerprint, CODEC_BYTES, STORE_HASH_SIZE),
     CODEC_OPTIONAL(struct operator_put, 4, not_after_ms, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct operator_put, 5, is_new, CODEC_BOOL, 1, PRECONDITION_LEVEL),
 };
 COMMAND_CODEC(operator_put);
 
@@ -168,6 +196,15 @@ static bool is_role(struct apply *apply, uint64_t role)
         return cluster_row_get(apply->txn, &cluster) && cluster.level >= ROLE_HELPDESK_LEVEL;
     }
     return role >= ROLE_VIEWER && role <= ROLE_ADMIN;
+}
+
+/* Of two people who add one name at once, the second must not replace the first one's user unasked. */
+enum refusal precondition_operator_put(struct apply *apply, const struct operator_put *put)
+{
+    struct slice stored;
+    return put->is_new && txn_get(apply->txn, TABLE_OPERATOR, put->name, &stored)
+               ? REFUSAL_OVERTAKEN
+               : REFUSAL_NONE;
 }
 
 enum refusal apply_operator_put(struct apply *apply, const struct operator_put *put)

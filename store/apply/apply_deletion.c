@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "precondition.h"
 #include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/deletion_row.h"
@@ -232,11 +233,10 @@ static void account_undone(struct apply *apply, const struct records_delete *com
     deletion_row_put(apply->txn, &view);
 }
 
-enum refusal apply_records_delete(struct apply *apply, const struct records_delete *command)
+enum refusal precondition_records_delete(struct apply *apply, const struct records_delete *command)
 {
     struct txn *txn = apply->txn;
     struct retention_row retention;
-    struct removal removal;
     if (!is_sound(command)) {
         return REFUSAL_FIELD;
     }
@@ -245,8 +245,17 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
     }
     retention_row_get(txn, apply->stamp->at_ms, &retention);
     if (command->records.count > 0 && !may_delete(apply, &retention, command)) {
-        return REFUSAL_MARK_MOVED;
+        return REFUSAL_OVERTAKEN;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_records_delete(struct apply *apply, const struct records_delete *command)
+{
+    struct txn *txn = apply->txn;
+    struct retention_row retention;
+    struct removal removal;
+    retention_row_get(txn, apply->stamp->at_ms, &retention);
     removal_begin(&removal, txn, apply->stamp->at_ms);
     inventory_extend(&removal.inventory, REMOVAL_COUNTED_MAX);
     if (command->reason == DELETION_UNDO) {
@@ -280,11 +289,24 @@ static const struct codec_field records_undo_fields[] = {
 };
 COMMAND_CODEC(records_undo);
 
-enum refusal apply_records_undo(struct apply *apply, const struct records_undo *undo)
+static struct records_delete deletion_of(const struct records_undo *undo)
 {
     struct records_delete command = undo->deletion;
     command.reason = DELETION_UNDO;
+    return command;
+}
+
+enum refusal precondition_records_undo(struct apply *apply, const struct records_undo *undo)
+{
+    const struct records_delete command = deletion_of(undo);
+    /* A later step gets no line in the audit, even if it is refused. */
     apply->is_repetition = !undo->is_first;
+    return precondition_records_delete(apply, &command);
+}
+
+enum refusal apply_records_undo(struct apply *apply, const struct records_undo *undo)
+{
+    const struct records_delete command = deletion_of(undo);
     const enum refusal refusal = apply_records_delete(apply, &command);
     if (refusal == REFUSAL_NONE && undo->is_last && undo->run.size > 0) {
         import_row_add(apply->txn, (struct import_span){.run = undo->run,
@@ -337,6 +359,13 @@ enum refusal apply_deletion_confirm(struct apply *apply, const struct deletion_c
     return REFUSAL_NONE;
 }
 
+enum refusal precondition_limits_set(struct apply *apply, const struct limits_set *limits)
+{
+    static const enum command_type changes[] = {COMMAND_DELETION_CONFIRM, COMMAND_PENDING_DISCARD,
+                                                0};
+    return precondition_audit(apply, limits->audit_seen, changes);
+}
+
 enum refusal apply_limits_set(struct apply *apply, const struct limits_set *limits)
 {
     struct deletion_view row;
@@ -345,6 +374,7 @@ enum refusal apply_limits_set(struct apply *apply, const struct limits_set *limi
     }
     deletion_row_get(apply->txn, &row);
     row.limits = *limits;
+    row.limits.audit_seen = 0;
     deletion_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "apply_entry.h"
 #include "leftovers.h"
+#include "precondition.h"
 #include "rows/rows.h"
 
 static const struct codec_field deregistration_begin_fields[] = {
@@ -13,8 +14,8 @@ static const struct codec_field deregistration_begin_fields[] = {
 };
 COMMAND_CODEC(deregistration_begin);
 
-enum refusal apply_deregistration_begin(struct apply *apply,
-                                        const struct deregistration_begin *begin)
+enum refusal precondition_deregistration_begin(struct apply *apply,
+                                               const struct deregistration_begin *begin)
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
@@ -24,6 +25,15 @@ enum refusal apply_deregistration_begin(struct apply *apply,
     if (begin->epoch != registration.epoch) {
         return REFUSAL_EPOCH;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_deregistration_begin(struct apply *apply,
+                                        const struct deregistration_begin *begin)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    (void)begin;
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_REGISTRATION_IN_DOUBT;
     }
@@ -54,9 +64,7 @@ enum refusal apply_deregistration_complete(struct apply *apply,
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (complete->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
+    (void)complete;
     if (registration.state != REGISTRATION_DEREGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
@@ -77,9 +85,7 @@ enum refusal apply_registration_forget(struct apply *apply,
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (forget->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
+    (void)forget;
     if (!registration_exists(&registration)) {
         return REFUSAL_NOT_REGISTERED;
     }

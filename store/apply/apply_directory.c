@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "precondition.h"
 #include "rows/directory_row.h"
 
 static const struct codec_field directory_enable_fields[] = {
@@ -12,10 +13,10 @@ static const struct codec_field directory_enable_fields[] = {
 };
 COMMAND_CODEC(directory_enable);
 
-enum refusal apply_directory_enable(struct apply *apply, const struct directory_enable *enable)
+enum refusal precondition_directory_enable(struct apply *apply,
+                                           const struct directory_enable *enable)
 {
     const struct directory_place *place = &enable->place;
-    struct directory_view old;
     struct cluster_view cluster;
     if (place->helpdesk.size > 0 &&
         !(cluster_row_get(apply->txn, &cluster) && cluster.level >= ROLE_HELPDESK_LEVEL)) {
@@ -28,6 +29,13 @@ enum refusal apply_directory_enable(struct apply *apply, const struct directory_
     if (!key_is_present(apply, enable->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_directory_enable(struct apply *apply, const struct directory_enable *enable)
+{
+    const struct directory_place *place = &enable->place;
+    struct directory_view old;
     (void)directory_row_get(apply->txn, &old);
     directory_row_put(apply->txn, &(struct directory_view){*place, old.generation + 1});
     return REFUSAL_NONE;
@@ -38,12 +46,21 @@ static const struct codec_field directory_disable_fields[] = {
 };
 COMMAND_CODEC(directory_disable);
 
-enum refusal apply_directory_disable(struct apply *apply, const struct directory_disable *disable)
+enum refusal precondition_directory_disable(struct apply *apply,
+                                            const struct directory_disable *disable)
 {
     struct directory_view row;
     if (directory_row_get(apply->txn, &row) && row.generation != disable->generation) {
         return REFUSAL_CREDENTIAL_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_directory_disable(struct apply *apply, const struct directory_disable *disable)
+{
+    struct directory_view row;
+    (void)disable;
+    (void)directory_row_get(apply->txn, &row);
     directory_row_put(apply->txn, &(struct directory_view){.generation = row.generation});
     return REFUSAL_NONE;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "leftovers.h"
+#include "precondition.h"
 #include "rows/entry_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
@@ -56,17 +57,24 @@ static const struct codec_field entry_put_fields[] = {
 };
 COMMAND_CODEC(entry_put);
 
-enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
+enum refusal precondition_entry_put(struct apply *apply, const struct entry_put *put)
 {
     struct entries_view view;
     (void)entry_row_get(apply->txn, &view);
-    struct appliance_entry *entry = entry_find(&view, put->access.name);
     if (view.generation != put->generation) {
         return REFUSAL_APPLIANCE_CHANGED;
     }
     if (!key_is_present(apply, put->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, put->access.name);
     if (entry == NULL && view.entries.count >= STORE_ENTRIES_MAX) {
         return REFUSAL_APPLIANCES_FULL;
     }
@@ -148,7 +156,7 @@ enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
     struct entries_view view;
     (void)entry_row_get(apply->txn, &view);
     struct appliance_entry *entry = entry_find(&view, see->name);
-    if (entry == NULL || entry->generation != see->generation) {
+    if (entry == NULL) {
         return REFUSAL_APPLIANCE_CHANGED;
     }
     if (entry->clear_look.sight == SIGHT_REGISTERED && !entry->clear_look.is_clustered &&
@@ -181,7 +189,7 @@ enum refusal apply_entry_note(struct apply *apply, const struct entry_note *note
     struct entries_view view;
     (void)entry_row_get(apply->txn, &view);
     struct appliance_entry *entry = entry_find(&view, note->name);
-    if (entry == NULL || entry->generation != note->generation) {
+    if (entry == NULL) {
         return REFUSAL_APPLIANCE_CHANGED;
     }
     entry->reply = note->reply;
@@ -209,7 +217,7 @@ enum refusal apply_entry_review(struct apply *apply, const struct entry_review *
     struct entries_view view;
     (void)entry_row_get(apply->txn, &view);
     struct appliance_entry *entry = entry_find(&view, review->name);
-    if (entry == NULL || entry->generation != review->generation) {
+    if (entry == NULL) {
         return REFUSAL_APPLIANCE_CHANGED;
     }
     entry->is_serial_seen = review->setup.is_serial_seen;
@@ -222,8 +230,15 @@ enum refusal apply_entry_review(struct apply *apply, const struct entry_review *
 static const struct codec_field entry_accept_fields[] = {
     CODEC_FIELD(struct entry_accept, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_FIELD(struct entry_accept, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    COMMAND_AUDIT_SEEN(struct entry_accept, 3),
 };
 COMMAND_CODEC(entry_accept);
+
+enum refusal precondition_entry_accept(struct apply *apply, const struct entry_accept *accept)
+{
+    static const enum command_type changes[] = {COMMAND_ENTRY_SEE, COMMAND_ENTRY_PUT, 0};
+    return precondition_audit(apply, accept->audit_seen, changes);
+}
 
 enum refusal apply_entry_accept(struct apply *apply, const struct entry_accept *accept)
 {

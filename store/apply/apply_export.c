@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "precondition.h"
 #include "rows/alert_row.h"
 #include "rows/deletion_row.h"
 #include "rows/record_store.h"
@@ -101,12 +102,14 @@ static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *r
     return count;
 }
 
+enum refusal precondition_export_advance(struct apply *apply, const struct export_advance *advance)
+{
+    return advance->from == apply->txn->head->export.mark ? REFUSAL_NONE : REFUSAL_MARK_MOVED;
+}
+
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
 {
     struct export_counters *export = &apply->txn->head->export;
-    if (advance->from != export->mark) {
-        return REFUSAL_MARK_MOVED;
-    }
     if (advance->to <= advance->from || advance->to > export->last_sequence ||
         !rejects_are_sound(advance)) {
         return REFUSAL_FIELD;

@@ -8,6 +8,7 @@
 
 #include "apply.h"
 #include "rows/gap_row.h"
+#include "rows/rows.h"
 
 /* Logs have whole seconds, so a file that ends at 10:00:00 is continued by one that begins at 10:00:01. */
 #define JOINT_MS 1000U
@@ -23,6 +24,8 @@ struct ledger {
     struct log_cover *covers;
     size_t cover_count;
     uint64_t now_ms;
+    /* NULL below GAP_RUNS_LEVEL; otherwise the memory for lists of runs. */
+    struct arena *runs_arena;
 };
 
 static void *with_room(struct txn *txn, struct codec_list list, size_t count_max, size_t size)
@@ -38,6 +41,8 @@ static struct ledger ledger_get(struct apply *apply)
 {
     const struct gap_row row = gap_row_get(apply->txn);
     const struct codec_list covers = cover_row_get(apply->txn);
+    struct cluster_view cluster = {0};
+    (void)cluster_row_get(apply->txn, &cluster);
     return (struct ledger){
         .gaps = with_room(apply->txn, row.gaps, GAPS_MAX, sizeof(struct log_gap)),
         .gap_count = row.gaps.count,
@@ -45,6 +50,7 @@ static struct ledger ledger_get(struct apply *apply)
         .covers = with_room(apply->txn, covers, COVERS_MAX, sizeof(struct log_cover)),
         .cover_count = covers.count,
         .now_ms = apply->stamp->at_ms,
+        .runs_arena = cluster.level >= GAP_RUNS_LEVEL ? apply->txn->arena : NULL,
     };
 }
 
@@ -77,6 +83,37 @@ static bool is_same_reader(const struct log_reader *one, const struct log_reader
 {
     return slice_equal(one->log, other->log) && slice_equal(one->source, other->source) &&
            slice_equal(one->run, other->run);
+}
+
+/* ---- The runs that have reported a gap ---- */
+
+/* False if the run is not among the earlier ones. */
+static bool remove_earlier_run(struct log_gap *gap, struct slice run)
+{
+    struct slice *runs = gap->earlier_runs.items;
+    const size_t count = gap->earlier_runs.count;
+    gap->earlier_runs.count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!slice_equal(runs[i], run)) {
+            runs[gap->earlier_runs.count++] = runs[i];
+        }
+    }
+    return gap->earlier_runs.count < count;
+}
+
+static void add_run(const struct ledger *ledger, struct log_gap *gap, struct slice run)
+{
+    if (ledger->runs_arena != NULL && !slice_equal(gap->reader.run, run)) {
+        (void)remove_earlier_run(gap, run);
+        const size_t kept = MIN(gap->earlier_runs.count, GAP_EARLIER_RUNS_MAX - 1);
+        struct slice *runs = arena_alloc(ledger->runs_arena, kept + 1, sizeof *runs);
+        for (size_t i = 0; i < kept; i++) {
+            runs[i] = ((const struct slice *)gap->earlier_runs.items)[i];
+        }
+        runs[kept] = gap->reader.run;
+        gap->earlier_runs = (struct codec_list){runs, kept + 1};
+    }
+    gap->reader.run = run;
 }
 
 /* ---- Filling ---- */
@@ -222,6 +259,11 @@ static void merge(struct log_gap *gap, const struct log_gap *other)
     gap->reader.log = common(gap->reader.log, other->reader.log);
     gap->reader.source = common(gap->reader.source, other->reader.source);
     gap->reader.run = common(gap->reader.run, other->reader.run);
+    if (gap->earlier_runs.count + other->earlier_runs.count > 0) {
+        /* It is of several runs, so no undo takes it back. */
+        gap->reader.run = (struct slice){0};
+        gap->earlier_runs.count = 0;
+    }
     gap->span.serial = common(gap->span.serial, other->span.serial);
     gap->span.reason = common(gap->span.reason, other->span.reason);
     gap->span.from_ms = gap->open_from_ms = MIN(gap->open_from_ms, other->open_from_ms);
@@ -348,7 +390,7 @@ static void add_gap(struct ledger *ledger, const struct gaps_note *note,
 {
     struct log_gap *gap = find_gap(ledger, &note->reader, span);
     if (gap != NULL) {
-        gap->reader.run = note->reader.run;
+        add_run(ledger, gap, note->reader.run);
         grow(ledger, gap, span);
         return;
     }
@@ -455,14 +497,32 @@ static bool repeats_undone(const struct ledger *ledger, const struct records_und
     return false;
 }
 
+/* False if the import has not reported the gap. A gap that another run has reported as well stays, as that run's. */
+static bool withdraw_gap(struct ledger *ledger, const struct records_undo *undo, size_t index)
+{
+    struct log_gap *gap = &ledger->gaps[index];
+    if (undo->run.size == 0 ||
+        (undo->serial.size > 0 && !slice_equal(gap->span.serial, undo->serial))) {
+        return false;
+    }
+    if (!slice_equal(gap->reader.run, undo->run)) {
+        return remove_earlier_run(gap, undo->run);
+    }
+    if (gap->earlier_runs.count == 0) {
+        remove_gap(ledger, index);
+    } else {
+        const struct slice *runs = gap->earlier_runs.items;
+        gap->reader.run = runs[--gap->earlier_runs.count];
+    }
+    return true;
+}
+
 void gaps_undo(struct apply *apply, const struct records_undo *undo)
 {
     struct ledger ledger = ledger_get(apply);
-    const size_t count = ledger.gap_count + ledger.cover_count;
+    bool has_changed = false;
     for (size_t i = ledger.gap_count; i-- > 0;) {
-        if (undo->run.size > 0 && is_undone(undo, &ledger.gaps[i].reader, &ledger.gaps[i].span)) {
-            remove_gap(&ledger, i);
-        }
+        has_changed |= withdraw_gap(&ledger, undo, i);
     }
     bool is_void[COVERS_MAX];
     for (size_t i = 0; i < ledger.cover_count; i++) {
@@ -474,10 +534,11 @@ void gaps_undo(struct apply *apply, const struct records_undo *undo)
         if (is_void[i]) {
             reopen(&ledger, &ledger.covers[i]);
             remove_cover(&ledger, i);
+            has_changed = true;
         }
     }
     /* Below level 7 nothing is found, and nothing may be written. */
-    if (ledger.gap_count + ledger.cover_count == count) {
+    if (!has_changed) {
         return;
     }
     for (size_t i = 0; i < ledger.gap_count; i++) {

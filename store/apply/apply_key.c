@@ -12,6 +12,7 @@
  */
 #include "apply.h"
 #include "apply_entry.h"
+#include "precondition.h"
 #include "rows/rows.h"
 #include "rows/sealed_rows.h"
 #include "store/seal.h"
@@ -69,7 +70,7 @@ static const struct codec_field key_rotate_fields[] = {
 };
 COMMAND_CODEC(key_rotate);
 
-enum refusal apply_key_rotate(struct apply *apply, const struct key_rotate *rotate)
+enum refusal precondition_key_rotate(struct apply *apply, const struct key_rotate *rotate)
 {
     struct cluster_view cluster = {0};
     struct key_rotation_view rotation;
@@ -84,6 +85,14 @@ enum refusal apply_key_rotate(struct apply *apply, const struct key_rotate *rota
     if (rotate->epoch != cluster.key_epoch + 1 || !is_given_to(&members, &rotate->holders)) {
         return REFUSAL_KEY_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_key_rotate(struct apply *apply, const struct key_rotate *rotate)
+{
+    struct cluster_view cluster = {0};
+    struct key_rotation_view rotation;
+    (void)cluster_row_get(apply->txn, &cluster);
     rotation = (struct key_rotation_view){
         .epoch = rotate->epoch,
         .check = rotate->check,
@@ -105,6 +114,12 @@ static bool find_rotation(struct apply *apply, uint64_t epoch, struct slice chec
            slice_equal(out->check, check);
 }
 
+enum refusal precondition_rotation(struct apply *apply, uint64_t epoch, struct slice check)
+{
+    struct key_rotation_view rotation;
+    return find_rotation(apply, epoch, check, &rotation) ? REFUSAL_NONE : REFUSAL_KEY_CHANGED;
+}
+
 static bool is_present(struct apply *apply, uint64_t node_id)
 {
     struct member member;
@@ -121,11 +136,9 @@ COMMAND_CODEC(key_give);
 
 enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
 {
-    struct key_rotation_view rotation;
+    struct key_rotation_view rotation = {0};
     struct key_holder holder;
-    if (!find_rotation(apply, give->epoch, give->check, &rotation)) {
-        return REFUSAL_KEY_CHANGED;
-    }
+    (void)key_rotation_row_get(apply->txn, &rotation);
     if (give->wrapped.size == 0) {
         return REFUSAL_FIELD;
     }
@@ -160,10 +173,8 @@ COMMAND_CODEC(key_hold);
 
 enum refusal apply_key_hold(struct apply *apply, const struct key_hold *hold)
 {
-    struct key_rotation_view rotation;
-    if (!find_rotation(apply, hold->epoch, hold->check, &rotation)) {
-        return REFUSAL_KEY_CHANGED;
-    }
+    struct key_rotation_view rotation = {0};
+    (void)key_rotation_row_get(apply->txn, &rotation);
     struct key_holder *holders = rotation.holders.items;
     for (size_t i = 0; i < rotation.holders.count; i++) {
         if (holders[i].node_id != hold->node_id) {
@@ -215,7 +226,7 @@ static const struct codec_field key_reseal_fields[] = {
 };
 COMMAND_CODEC(key_reseal);
 
-enum refusal apply_key_reseal(struct apply *apply, const struct key_reseal *reseal)
+enum refusal precondition_key_reseal(struct apply *apply, const struct key_reseal *reseal)
 {
     struct key_rotation_view rotation;
     uint8_t hash[STORE_HASH_SIZE] = {0};
@@ -231,6 +242,11 @@ enum refusal apply_key_reseal(struct apply *apply, const struct key_reseal *rese
         !slice_equal(reseal->before, (struct slice){.data = hash, .size = sizeof hash})) {
         return REFUSAL_KEY_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_key_reseal(struct apply *apply, const struct key_reseal *reseal)
+{
     if (!are_sealed_by(&reseal->values, reseal->epoch)) {
         return REFUSAL_FIELD;
     }

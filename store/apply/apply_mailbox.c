@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/mailbox.h"
+#include "precondition.h"
 #include "rows/alert_row.h"
 #include "rows/case_row.h"
 #include "rows/mailbox_row.h"
@@ -24,9 +25,6 @@ COMMAND_CODEC(mailbox_enable);
 enum refusal apply_mailbox_enable(struct apply *apply, const struct mailbox_enable *enable)
 {
     struct mailbox_view row;
-    if (!key_is_present(apply, enable->key_epoch)) {
-        return REFUSAL_KEY_CHANGED;
-    }
     mailbox_row_get(apply->txn, &row);
     row.place = enable->place;
     row.generation++;
@@ -39,13 +37,22 @@ static const struct codec_field mailbox_disable_fields[] = {
 };
 COMMAND_CODEC(mailbox_disable);
 
-enum refusal apply_mailbox_disable(struct apply *apply, const struct mailbox_disable *disable)
+enum refusal precondition_mailbox_disable(struct apply *apply,
+                                          const struct mailbox_disable *disable)
 {
     struct mailbox_view row;
     mailbox_row_get(apply->txn, &row);
     if (row.generation != disable->generation) {
         return REFUSAL_CREDENTIAL_CHANGED;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_mailbox_disable(struct apply *apply, const struct mailbox_disable *disable)
+{
+    struct mailbox_view row;
+    mailbox_row_get(apply->txn, &row);
+    (void)disable;
     row.place = (struct mailbox_place){0};
     row.generation++;
     mailbox_row_put(apply->txn, &row);
@@ -206,15 +213,30 @@ static const struct codec_field mailbox_take_fields[] = {
     CODEC_SINCE(struct mailbox_take, 8, is_unconfirmed, CODEC_BOOL, 1, 7),
     CODEC_SINCE(struct mailbox_take, 9, claimed_mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX, 7),
     CODEC_SINCE(struct mailbox_take, 10, displaces, CODEC_U64, UINT64_MAX, 7),
+    COMMAND_AUDIT_SEEN(struct mailbox_take, 11),
 };
 COMMAND_CODEC(mailbox_take);
+
+/* A report opens an alert only if no case has its campaign, and may replace the mails that alert_accept has set. */
+enum refusal precondition_mailbox_take(struct apply *apply, const struct mailbox_take *take)
+{
+    static const enum command_type changes[] = {COMMAND_CASE_CONTAIN, COMMAND_CASE_ADD,
+                                                COMMAND_ALERT_ACCEPT, 0};
+    struct alert_view alert;
+    if (take->alert != 0 && !alert_row_get(apply->txn, take->alert, &alert)) {
+        return REFUSAL_OVERTAKEN;
+    }
+    return precondition_audit(apply, take->audit_seen, changes);
+}
 
 enum refusal apply_mailbox_take(struct apply *apply, const struct mailbox_take *take)
 {
     struct alert_view alert = {.finding = take->finding};
     struct mailbox_view row;
-    if ((take->alert != 0 && !alert_row_get(apply->txn, take->alert, &alert)) ||
-        (take->finding.kind != 0 && !alert_is_from_mailbox(&alert)) ||
+    if (take->alert != 0) {
+        (void)alert_row_get(apply->txn, take->alert, &alert);
+    }
+    if ((take->finding.kind != 0 && !alert_is_from_mailbox(&alert)) ||
         (take->digest.size != 0 && take->digest.size != STORE_HASH_SIZE)) {
         return REFUSAL_FIELD;
     }

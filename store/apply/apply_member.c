@@ -10,6 +10,7 @@
 #include "apply.h"
 #include "apply_entry.h"
 #include "leftovers.h"
+#include "precondition.h"
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
@@ -412,18 +413,22 @@ static const struct codec_field member_quarantine_fields[] = {
 };
 COMMAND_CODEC(member_quarantine);
 
-enum refusal apply_member_quarantine(struct apply *apply,
-                                     const struct member_quarantine *quarantine)
+enum refusal precondition_member_quarantine(struct apply *apply,
+                                            const struct member_quarantine *quarantine)
 {
     struct member member;
     if (!member_row_get(apply->txn, quarantine->node_id, &member) ||
         member.standing == STANDING_REMOVED) {
         return REFUSAL_MEMBER_UNKNOWN;
     }
-    enum refusal refusal = check_quarantine(apply, &member, quarantine);
-    if (refusal != REFUSAL_NONE) {
-        return refusal;
-    }
+    return check_quarantine(apply, &member, quarantine);
+}
+
+enum refusal apply_member_quarantine(struct apply *apply,
+                                     const struct member_quarantine *quarantine)
+{
+    struct member member = {0};
+    (void)member_row_get(apply->txn, quarantine->node_id, &member);
     if (is_taken(&member, quarantine)) {
         return REFUSAL_NONE;
     }

@@ -6,6 +6,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "precondition.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
@@ -63,7 +64,7 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     return true;
 }
 
-static bool sources_are_stored(struct apply *apply, const struct records_put *put)
+enum refusal precondition_records_put(struct apply *apply, const struct records_put *put)
 {
     const struct record_source *sources = put->sources.items;
     for (size_t i = 0; i < put->sources.count; i++) {
@@ -72,18 +73,15 @@ static bool sources_are_stored(struct apply *apply, const struct records_put *pu
                                           .id = sources[i].id,
                                           .revision = sources[i].revision};
         if (!record_is_known(apply->txn, &source)) {
-            return false;
+            return REFUSAL_OVERTAKEN;
         }
     }
-    return true;
+    return REFUSAL_NONE;
 }
 
 enum refusal apply_records_put(struct apply *apply, const struct records_put *put)
 {
     const struct record_put *record = put->records.items;
-    if (!sources_are_stored(apply, put)) {
-        return REFUSAL_OVERTAKEN;
-    }
     for (size_t i = 0; i < put->records.count; i++) {
         if (!record_is_sound(&record[i])) {
             return REFUSAL_FIELD;

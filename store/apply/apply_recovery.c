@@ -146,9 +146,6 @@ enum refusal apply_recovery_key_take(struct apply *apply, const struct recovery_
 {
     struct cluster_view cluster = {0};
     (void)cluster_row_get(apply->txn, &cluster);
-    if (take->key_epoch != cluster.key_epoch) {
-        return REFUSAL_KEY_CHANGED;
-    }
     /* A lasting key counts as saved only when it is added. */
     if (cluster.level < command_level(COMMAND_RECOVERY_KEY_ADD)) {
         cluster.recovery_key_epoch = take->key_epoch;

@@ -35,6 +35,7 @@
 #include "apply_entry.h"
 #include "leftovers.h"
 #include "organisation.h"
+#include "precondition.h"
 #include "rows/entry_row.h"
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
@@ -270,14 +271,18 @@ static const struct codec_field registration_begin_fields[] = {
 };
 COMMAND_CODEC(registration_begin);
 
+enum refusal precondition_registration_begin(struct apply *apply,
+                                             const struct registration_begin *begin)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    return check_begin(apply, &registration, begin);
+}
+
 enum refusal apply_registration_begin(struct apply *apply, const struct registration_begin *begin)
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    enum refusal refusal = check_begin(apply, &registration, begin);
-    if (refusal != REFUSAL_NONE) {
-        return refusal;
-    }
     registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_REGISTERING);
     registration.mode = begin->mode;
@@ -313,8 +318,8 @@ static bool is_generated(struct slice serial)
     return slice_equal(slice_cut(serial, prefix.size), prefix);
 }
 
-enum refusal apply_registration_record(struct apply *apply,
-                                       const struct registration_record *record)
+enum refusal precondition_registration_record(struct apply *apply,
+                                              const struct registration_record *record)
 {
     struct registration_view registration;
     registration_get_standing(apply, &registration);
@@ -333,6 +338,14 @@ enum refusal apply_registration_record(struct apply *apply,
     if (record->epoch != registration.epoch + 1) {
         return REFUSAL_EPOCH;
     }
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_registration_record(struct apply *apply,
+                                       const struct registration_record *record)
+{
+    struct registration_view registration;
+    registration_get_standing(apply, &registration);
     enum refusal refusal = record->name.size > 0
                                ? REFUSAL_NONE
                                : check_machine(apply, record->node_id, record->serial);
@@ -371,9 +384,6 @@ enum refusal apply_registration_note(struct apply *apply, const struct registrat
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (note->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
     if (!registration_exists(&registration)) {
         return REFUSAL_NOT_REGISTERED;
     }
@@ -424,9 +434,6 @@ enum refusal apply_registration_renew(struct apply *apply, const struct registra
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (renewal->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_NOT_REGISTERED;
     }
@@ -461,9 +468,6 @@ enum refusal apply_registration_complete(struct apply *apply,
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (complete->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
     if (complete->device_id.size == 0) {
         return REFUSAL_FIELD;
     }
@@ -500,9 +504,6 @@ enum refusal apply_registration_fail(struct apply *apply, const struct registrat
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (failure->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
     if (registration.state != REGISTRATION_REGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
@@ -527,9 +528,6 @@ enum refusal apply_registration_hand_over(struct apply *apply,
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (hand_over->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_NOT_REGISTERED;
     }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "precondition.h"
 #include "rows/command_fields.h"
 
 #define SETUP_KEY "setup"
@@ -16,12 +17,21 @@ static const struct codec_field setup_set_fields[] = {
     CODEC_OPTIONAL(struct setup_set, 5, notify, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct setup_set, 6, smtp, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct setup_set, 7, copy_to, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
+    COMMAND_AUDIT_SEEN(struct setup_set, 8),
 };
 COMMAND_CODEC(setup_set);
 
+enum refusal precondition_setup_set(struct apply *apply, const struct setup_set *set)
+{
+    static const enum command_type changes[] = {COMMAND_SETUP_SET, 0};
+    return precondition_audit(apply, set->audit_seen, changes);
+}
+
 enum refusal apply_setup_set(struct apply *apply, const struct setup_set *set)
 {
-    row_put(apply->txn, TABLE_META, slice_of(SETUP_KEY), &setup_set_codec, set);
+    struct setup_set row = *set;
+    row.audit_seen = 0;
+    row_put(apply->txn, TABLE_META, slice_of(SETUP_KEY), &setup_set_codec, &row);
     return REFUSAL_NONE;
 }
 

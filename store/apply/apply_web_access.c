@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "precondition.h"
 #include "rows/web_access_row.h"
 
 /* The index of the token of that name; the count if there is none. */
@@ -117,12 +118,21 @@ enum refusal apply_api_token_use(struct apply *apply, const struct api_token_use
     return REFUSAL_NONE;
 }
 
+/* A secret that was revoked meanwhile must not come back. */
+enum refusal precondition_proxy_enable(struct apply *apply, const struct proxy_enable *enable)
+{
+    static const enum command_type changes[] = {COMMAND_PROXY_ENABLE, COMMAND_PROXY_DISABLE, 0};
+    return precondition_audit(apply, enable->audit_seen, changes);
+}
+
 enum refusal apply_proxy_enable(struct apply *apply, const struct proxy_enable *enable)
 {
     if (enable->hash.size != STORE_HASH_SIZE) {
         return REFUSAL_FIELD;
     }
-    proxy_row_put(apply->txn, enable);
+    struct proxy_enable row = *enable;
+    row.audit_seen = 0;
+    proxy_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
 

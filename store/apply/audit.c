@@ -529,7 +529,7 @@ struct column {
 #define COLUMN_OWN(name, field) .print = print_##name
 
 static const struct column columns[COMMAND_TYPE_COUNT] = {
-#define ROW(type, number, name, level, target, field)                                              \
+#define ROW(type, number, name, level, read, target, field)                                        \
     [type] = {.kind = TARGET_##target, COLUMN_##target(name, field)},
     COMMANDS(ROW)
 #undef ROW

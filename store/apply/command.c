@@ -14,7 +14,7 @@ static const struct {
     const struct codec *codec;
     uint64_t level;
 } rows[COMMAND_TYPE_COUNT] = {
-#define ROW(type, number, name, level, target, field) [type] = {&name##_codec, (level)},
+#define ROW(type, number, name, level, read, target, field) [type] = {&name##_codec, (level)},
     COMMANDS(ROW)
 #undef ROW
 };

@@ -127,9 +127,7 @@ enum refusal apply_registration_confirm(struct apply *apply,
     struct cluster_view cluster = {0};
     registration_row_get(apply->txn, &registration);
     (void)cluster_row_get(apply->txn, &cluster);
-    if (confirm->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
+    (void)confirm;
     const struct registration_leftover *all = registration.leftovers.items;
     for (size_t i = 0; i < registration.leftovers.count; i++) {
         if (all[i].mark == 0) {

@@ -28,6 +28,10 @@ extern const struct codec case_content_codec;
 #define COMMAND_CODEC(name)                                                                        \
     const struct codec name##_codec = CODEC(struct name, #name, name##_fields)
 
+/* The field `audit_seen` of a command: see PRECONDITION_LEVEL. */
+#define COMMAND_AUDIT_SEEN(type, tag)                                                              \
+    CODEC_SINCE(type, tag, audit_seen, CODEC_U64, UINT64_MAX, PRECONDITION_LEVEL)
+
 /* As CODEC_SINCE, for a list of messages. */
 #define COMMAND_LIST_SINCE(type, tag_, member, limit_, of_, level_)                                \
     {                                                                                              \
@@ -36,7 +40,7 @@ extern const struct codec case_content_codec;
         .name = #member                                                                            \
     }
 
-#define ROW(type, number, name, level, target, field) extern const struct codec name##_codec;
+#define ROW(type, number, name, level, read, target, field) extern const struct codec name##_codec;
 COMMANDS(ROW)
 #undef ROW
 

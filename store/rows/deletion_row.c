@@ -37,6 +37,7 @@ static const struct codec_field limits_fields[] = {
     NUMBER(limits_set, 2, size_max),
     NUMBER(limits_set, 3, holds),
     NUMBER(limits_set, 4, outbox_max),
+    COMMAND_AUDIT_SEEN(struct limits_set, 5),
 };
 const struct codec limits_set_codec = CODEC(struct limits_set, "limits_set", limits_fields);
 

@@ -39,6 +39,7 @@ static const struct codec_field gap_fields[] = {
     NUMBER(log_gap, 7, open_until_ms),
     NUMBER(log_gap, 8, noted_at_ms),
     NUMBER(log_gap, 9, settling_since_ms),
+    CODEC_OPTIONAL(struct log_gap, 10, earlier_runs, CODEC_TEXTS, GAP_EARLIER_RUNS_MAX),
 };
 static const struct codec gap_codec = CODEC(struct log_gap, "log_gap", gap_fields);
 

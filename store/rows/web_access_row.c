@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "web_access_row.h"
+#include "command_fields.h"
 
 struct list_row {
     struct codec_list items;
@@ -67,6 +68,7 @@ static const struct codec_field proxy_enable_fields[] = {
     CODEC_OPTIONAL(struct proxy_enable, 4, helpdesk, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_enable, 5, sign_out, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_SINCE(struct proxy_enable, 6, allow_delete, CODEC_BOOL, 1, STORE_PROXY_DELETE_LEVEL),
+    COMMAND_AUDIT_SEEN(struct proxy_enable, 7),
 };
 COMMAND_CODEC(proxy_enable);
 

@@ -176,7 +176,7 @@ const struct fuzz_row *fuzz_store_rows(size_t *count)
 void fuzz_command(struct fuzz_input *input, struct arena *arena, struct command *out)
 {
     static const enum command_type types[] = {
-#define ROW(type, number, name, level, target, field) type,
+#define ROW(type, number, name, level, read, target, field) type,
         COMMANDS(ROW)
 #undef ROW
     };

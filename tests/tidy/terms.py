@@ -79,7 +79,7 @@ def retired(texts: Iterable[str], terms: dict[str, str] = RETIRED | RETIRED_JAPA
 
 def unworded(commands: str, audit: str) -> Iterator[str]:
     worded = re.findall(r"^did_(\w+)", audit, re.MULTILINE)
-    for name, target in re.findall(r"ROW\(COMMAND_\w+, +\d+, (\w+), +\d+, (\w+),", commands):
+    for name, target in re.findall(r"ROW\(COMMAND_\w+, +\d+, (\w+), +\d+, \w+, +(\w+),", commands):
         if target != "NONE" and name != "next_probe" and name not in worded:
             yield f"{name} has no row in {AUDIT}"
 
@@ -87,7 +87,7 @@ def unworded(commands: str, audit: str) -> Iterator[str]:
 def can_fail() -> bool:
     wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine", "muster proxy status");')
     wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
-    rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
+    rows = "ROW(COMMAND_A, 1, a, 1, ORDER, TEXT, name) ROW(COMMAND_B, 2, b, 1, FACT, NONE, -)"
     row = ("a(b)\n  en: The cloud is down\n  en help: Save a snapshot.\n  ja: スナップショット\n"
            "  page help: Enable the cloud service, and run `muster backup save`.\n")
     checks = [retired(wrong), unworded(rows, "did_ab(target)")]

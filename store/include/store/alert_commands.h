@@ -79,7 +79,7 @@ struct alert_finding {
     uint64_t sequence;
 };
 
-/* The records after `after`, up to `through`, have these findings. Refused unless the mark is at `after`. */
+/* The records after `after`, up to `through`, have these findings. Overtaken unless the mark is at `after`. */
 struct alerts_raise {
     uint64_t after;
     uint64_t through;

@@ -80,6 +80,15 @@
 #endif
 #define STORE_LEVEL_MAX 65535
 
+/*
+ * From this level on, commands carry `sources`, `is_new` and `audit_seen` for their preconditions, and the digest
+ * knows REFUSAL_OVERTAKEN.
+ *
+ * `audit_seen` is the last line of the audit when the node began to read (store_audit_last()). The command is overtaken
+ * if a later line is that of a command which changes what was read. 0 is not checked.
+ */
+#define PRECONDITION_LEVEL 8
+
 /* Who asked, from where, when: written to the audit line of the same transaction. */
 struct stamp {
     uint64_t at_ms;       /* The leader's clock, ms since 1970 UTC. */
@@ -90,7 +99,7 @@ struct stamp {
 
 /* Their numbers and all that belongs to each: command_table.h. */
 enum command_type {
-#define ROW(type, number, name, level, target, field) type = (number),
+#define ROW(type, number, name, level, read, target, field) type = (number),
     COMMANDS(ROW)
 #undef ROW
 };
@@ -489,6 +498,7 @@ struct credential_verified {
 
 struct credential_select {
     struct slice name;
+    uint64_t audit_seen; /* The node has compared the organisations of two API clients. */
 };
 
 struct credential_remove {
@@ -528,9 +538,6 @@ struct record_source {
     struct slice id;
     uint64_t revision;
 };
-
-/* From this level on, the state and the audit know REFUSAL_OVERTAKEN, and commands carry what they have read. */
-#define PRECONDITION_LEVEL 8
 
 #define STORE_SOURCES_MAX 8192
 
@@ -860,6 +867,7 @@ struct operator_put {
     uint64_t role;            /* enum role, not NONE. */
     struct slice fingerprint; /* SHA-256 of the client certificate. */
     uint64_t not_after_ms;
+    bool is_new; /* Nobody had the name when the node looked. */
 };
 
 struct operator_remove {
@@ -906,6 +914,7 @@ struct proxy_enable {
     struct slice helpdesk;
     struct slice sign_out; /* Where its users sign out. From level 5 on. */
     bool allow_delete;     /* Its operators may delete held mail. */
+    uint64_t audit_seen;   /* The node has read the present `hash`. Not stored. */
 };
 
 struct proxy_disable {
@@ -970,6 +979,7 @@ struct case_add {
     struct codec_list observables;
     /* If given, it replaces that of case_contain, and the case becomes open and the caller's current one. */
     struct slice wave;
+    uint64_t audit_seen; /* The node has merged `wave` with the stored one. */
 };
 
 /* Outcome value: how many of them were there. */
@@ -1051,6 +1061,8 @@ struct setup_set {
     /* From level 5 on. */
     struct slice smtp;
     struct slice copy_to;
+    /* The node has read the present `smtp` and `copy_to`. Not stored. */
+    uint64_t audit_seen;
 };
 
 struct case_remove {
@@ -1233,7 +1245,7 @@ struct archive_difference {
     uint64_t newest_ms;
 };
 
-/* Replace the ledger. REFUSAL_MARK_MOVED if it has changed since `ledger_version`. */
+/* Replace the ledger. Overtaken if it has changed since `ledger_version`. */
 struct archive_count {
     uint64_t generation;
     uint64_t ledger_version;
@@ -1254,14 +1266,14 @@ struct archive_retain {
     uint64_t days;
 };
 
-/* Let the indices before these months be deleted. REFUSAL_MARK_MOVED unless the ledger has `count` documents there. */
+/* Let the indices before these months be deleted. Overtaken unless the ledger has `count` documents there. */
 struct archive_expire {
     uint64_t mail_before_month;
     uint64_t web_before_month;
     uint64_t count;
 };
 
-/* Give up the absent documents. REFUSAL_MARK_MOVED unless they are `count`. */
+/* Give up the absent documents. Overtaken unless they are `count`. */
 struct archive_forget {
     uint64_t count;
 };
@@ -1313,7 +1325,7 @@ struct command {
     enum command_type type;
     struct stamp stamp;
     union {
-#define ROW(type, number, name, level, target, field) struct name name;
+#define ROW(type, number, name, level, read, target, field) struct name name;
         COMMANDS(ROW)
 #undef ROW
     } body;

@@ -49,7 +49,7 @@ struct deleted_record {
  * Delete these records, and account for them in the deletion log. Without records, it only does what follows every
  * deletion: the inventory catches up, and gaps at the old end are trimmed. The outcome's value counts the records.
  *
- * REFUSAL_MARK_MOVED if a record is gone or must stay, if its message has a revision above `seen`, or if the retention
+ * It is overtaken if a record is gone or must stay, if its message has a revision above `seen`, or if the retention
  * or the archive are not what the leader assumed.
  */
 struct records_delete {
@@ -140,6 +140,8 @@ struct limits_set {
     uint64_t holds;
     /* As it was configured then, or 0. It keeps so many pending records even without an export. */
     uint64_t outbox_max;
+    /* The leader has read the limits that were in force (PRECONDITION_LEVEL). Not stored. */
+    uint64_t audit_seen;
 };
 
 #endif

@@ -190,6 +190,8 @@ struct entry_review {
 struct entry_accept {
     struct slice name;
     struct slice reason;
+    /* The node has read what the last check of the appliance showed (PRECONDITION_LEVEL). */
+    uint64_t audit_seen;
 };
 
 /* ---- Queries ---- */

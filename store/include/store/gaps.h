@@ -25,6 +25,11 @@
 /* Beyond it, the cover that grew longest ago is forgotten. What that has filled stays filled. */
 #define COVERS_MAX 512U
 
+/* From this level on a gap knows all imports that have reported it, and goes with the last of them that is undone.
+ * Beyond the limit it forgets the newest of the earlier ones: the oldest has stored the records. */
+#define GAP_RUNS_LEVEL 8
+#define GAP_EARLIER_RUNS_MAX 8U
+
 /* A second receiver reports its cover every 10 seconds. A new gap waits so long for that. */
 #define GAP_SETTLE_MS 20000U
 
@@ -50,6 +55,8 @@ struct log_gap {
     uint64_t noted_at_ms;
     /* When it opened, if the log has a second receiver; otherwise 0. */
     uint64_t settling_since_ms;
+    /* Texts: the runs before `reader.run` that have reported it and are not undone, the oldest first. */
+    struct codec_list earlier_runs;
 };
 
 /* Whether people are told of the gap: it is open, and no longer waits for a second receiver. */

@@ -57,7 +57,7 @@ struct report_facts {
 };
 
 /* Counts a report, unless it has been counted. One that was set aside counts again once it has a campaign.
- * The outcome's value is 1 if the report is set aside. Refused if `alert` is gone. */
+ * The outcome's value is 1 if the report is set aside. Overtaken if `alert` is gone. */
 struct mailbox_take {
     /* The SHA-256 of the report. Without it, the command only updates `alert`. */
     struct slice digest;
@@ -79,6 +79,9 @@ struct mailbox_take {
     struct slice claimed_mails;
     /* An open alert of reported mail that is deleted, to make room for the new one. */
     uint64_t displaces;
+
+    /* The leader has read the cases and the alert's mails (PRECONDITION_LEVEL). */
+    uint64_t audit_seen;
 };
 
 /* Counts the unconfirmed reports of an alert as if recipients had sent them. */

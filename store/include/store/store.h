@@ -886,6 +886,9 @@ struct audit_extent {
         anchor[STORE_HASH_SIZE]; /* The hash of the last of those, which the chain goes on from. */
 };
 
+/* The sequence of the last line that was applied, for a command's `audit_seen`. */
+uint64_t store_audit_last(const struct store *store);
+
 void store_audit_extent(const struct store *store, struct audit_extent *out);
 
 /* Walk the chain as it was flushed last. STATUS_CORRUPT names the first line that is changed,

@@ -115,7 +115,6 @@ def test_a_closed_alert_opens_again_when_its_campaign_grows(cluster: Cluster, bo
 def test_a_report_joins_the_case_of_its_campaign(cluster: Cluster, box: Dovecot) -> None:
     node = cluster.nodes[0]
     node.muster("case", "contain", "sender:it@pay.example", "--reason", "Phishing", "--yes")
-    collect(cluster)  # The first check may have begun before the case was stored.
     box.deliver(report("u1", original("pay", 1)))
     check_equal("the case has it all", sentences(cluster), [])
     submit(cluster, logged("pay", 5, 900, "dropped"))

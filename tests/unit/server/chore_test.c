@@ -308,6 +308,14 @@ static void test_failure_and_rest(void **state)
     finish_work("wopx");
     answer(STATUS_OK, REFUSAL_MARK_MOVED, "aL");
     tick(RETRY_MS - 1, "r");
+
+    check_row("an overtaken command is no failure, and ends the rest");
+    tick(1, "rbf");
+    finish_work("wopx");
+    answer(STATUS_OK, REFUSAL_OVERTAKEN, "a");
+    tick(0, "rbf");
+    finish_work("wopx");
+    answer(STATUS_OK, REFUSAL_NONE, "a");
 }
 
 static void test_damage_on_the_loop(void **state)

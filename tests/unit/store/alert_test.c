@@ -54,8 +54,8 @@ static void test_two_leaders_raise_once(void **state)
     (void)state;
     begin(&fixture, STORE_LEVEL);
     CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
-    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_FIELD);
-    CHECK_U64(raise_after(&fixture, 2, START_MS, false), REFUSAL_FIELD);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_OVERTAKEN);
+    CHECK_U64(raise_after(&fixture, 2, START_MS, false), REFUSAL_OVERTAKEN);
     check_counts(&fixture, "1", 1);
     fixture_close(&fixture);
 }

@@ -128,7 +128,8 @@ static void test_table(void **state)
         const char *name;
         size_t size;
     } rows[] = {
-#define ROW(type, number, name, level, target, field) {type, #type, #name, sizeof(struct name)},
+#define ROW(type, number, name, level, read, target, field)                                        \
+    {type, #type, #name, sizeof(struct name)},
         COMMANDS(ROW)
 #undef ROW
     };

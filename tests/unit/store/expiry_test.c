@@ -901,12 +901,12 @@ static void test_overtaken_choice(void **state)
         enum refusal refusal;
     } rows[] = {
         {"another message arrives", add_other_message, REFUSAL_NONE},
-        {"one of them gets a revision", add_revision, REFUSAL_MARK_MOVED},
-        {"the retention is raised", keep_longer, REFUSAL_MARK_MOVED},
-        {"the export is enabled", enable_export, REFUSAL_MARK_MOVED},
-        {"one of them becomes a dead letter", refuse_in_cloud, REFUSAL_MARK_MOVED},
-        {"an archive is enabled", enable_archive, REFUSAL_MARK_MOVED},
-        {"even if it has them, nobody has looked", enable_full_archive, REFUSAL_MARK_MOVED},
+        {"one of them gets a revision", add_revision, REFUSAL_OVERTAKEN},
+        {"the retention is raised", keep_longer, REFUSAL_OVERTAKEN},
+        {"the export is enabled", enable_export, REFUSAL_OVERTAKEN},
+        {"one of them becomes a dead letter", refuse_in_cloud, REFUSAL_OVERTAKEN},
+        {"an archive is enabled", enable_archive, REFUSAL_OVERTAKEN},
+        {"even if it has them, nobody has looked", enable_full_archive, REFUSAL_OVERTAKEN},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -924,7 +924,7 @@ static void test_overtaken_choice(void **state)
         rows[i].happen();
         CHECK_U64(fixture_apply(&world.fixture, command), rows[i].refusal);
         CHECK_U64(export_now().retained, world.last - (rows[i].refusal == REFUSAL_NONE ? 2 : 0));
-        CHECK_U64(fixture_apply(&world.fixture, command), REFUSAL_MARK_MOVED);
+        CHECK_U64(fixture_apply(&world.fixture, command), REFUSAL_OVERTAKEN);
         (void)end();
     }
 }
