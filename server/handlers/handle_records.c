@@ -67,6 +67,12 @@ static struct status on_applied(struct call *call)
     return OK;
 }
 
+static struct status on_overtaken(struct call *call)
+{
+    ingest_on_overtaken(call->state);
+    return OK;
+}
+
 static void on_resumed(struct read_barrier *barrier, struct status status)
 {
     struct call *call = barrier->context;
@@ -154,6 +160,7 @@ static struct status propose(void *context, struct command *command)
     }
     arrivals_announce(call->daemon, ingest->request.feed, ingest->request.records);
     call->not_applied = on_not_applied;
+    call->overtaken = on_overtaken;
     call_propose(call, command, on_applied);
     return call->answered ? answered() : OK;
 }
@@ -222,6 +229,7 @@ static struct status record_refusals(struct call *call)
     struct command command = {.type = COMMAND_RECORDS_REFUSE,
                               .body.records_refuse = {in->run, in->feed, submission->refused}};
     call->not_applied = NULL;
+    call->overtaken = NULL;
     return call_propose(call, &command, on_refusals_recorded);
 }
 

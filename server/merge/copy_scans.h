@@ -26,8 +26,7 @@ struct copy_scans {
     struct arena arena;
 };
 
-/* Note the originals that a batch concerns; it is applied before the first step. Borrows the serials of its
- * records. */
+/* Note the originals that an applied batch concerns. Borrows the serials of its records. */
 void copy_scans_note(struct copy_scans *scans, const struct record_batch *batch);
 
 bool copy_scans_is_done(const struct copy_scans *scans);

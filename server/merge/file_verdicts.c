@@ -389,14 +389,7 @@ static void end_step(struct file_verdicts *worker, struct status status)
 static void on_proposed(void *argument, struct status status, struct apply_outcome outcome)
 {
     struct file_verdicts *worker = argument;
-    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
-        status = fail(STATUS_REFUSED, "%s", refusal_reason((enum refusal)outcome.refusal));
-    }
-    if (failed(status)) {
-        ingest_on_failed(&worker->ingest, status);
-    } else {
-        ingest_on_applied(&worker->ingest, outcome.value);
-    }
+    ingest_on_answer(&worker->ingest, status, outcome);
 }
 
 static struct status propose(void *context, struct command *command)
@@ -431,10 +424,13 @@ static struct status submit(struct file_verdicts *worker)
         .list = worker->options.list,
         .feed = slice_of("file verdicts"),
         .records = {.items = worker->step.parts, .count = worker->step.part_count},
+        /* A recalled message is not in the store. */
+        .addition_count = worker->is_recalling ? 0 : worker->step.part_count,
         .ops = &ops,
         .context = worker,
     };
-    return ingest_start(&worker->ingest, &request);
+    const struct status status = ingest_start(&worker->ingest, &request);
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
 /* ---- Events ---- */

@@ -14,6 +14,7 @@
  *
  * When all is compared, rounds of PASSING may follow, with the same moves as RAISING: see copy_scans.h and
  * hand_over.h.
+ * A command that is overtaken is made again in the same state.
  * Most submissions are one command: IDLE, STORING, DONE.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -31,6 +32,7 @@
 
 /* Of one submission; ingest.h says what happens beyond it. */
 #define REPEATS_MAX 32U
+#define OVERTAKEN_MAX 32U
 
 /* Bytes that are compared in one turn of the loop. */
 #define COMPARE_SIZE_MAX ((size_t)512 << 10U)
@@ -94,8 +96,17 @@ static void unlink_batch(struct ingest *ingest)
     }
 }
 
-/* Propose as much of the rest of the round as one command takes. */
-static struct status propose(struct ingest *ingest, enum ingest_state state)
+/* Of the rest of the round. */
+static size_t count_additions(const struct ingest *ingest, enum ingest_state state)
+{
+    const size_t count =
+        state == INGEST_STORING ? ingest->request.addition_count : ingest->round.count;
+    return count > ingest->round_applied ? count - ingest->round_applied : 0;
+}
+
+/* Propose as much of the rest of the round as one command takes, unless all of that is left out. */
+static struct status propose_batch(struct ingest *ingest, enum ingest_state state,
+                                   bool *is_proposed)
 {
     const struct ingest_request *request = &ingest->request;
     const size_t left = ingest->round.count - ingest->round_applied;
@@ -115,26 +126,45 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
         .looks_up_all = state == INGEST_RAISING,
         .shifted_count =
             request->shifts_zones && state == INGEST_STORING ? &ingest->shifted_count : NULL,
+        .addition_count = count_additions(ingest, state),
     };
     become(ingest, state);
     arena_release(&ingest->arena);
     struct status status =
         record_puts_make(&options, &rest, &ingest->batch, &command.body.records_put.records);
-    if (!failed(status) && state == INGEST_STORING) {
-        status = store_count_expired(request->store, &command.body.records_put, clock_now_ms(),
-                                     &ingest->expired);
+    if (failed(status) || command.body.records_put.records.count == 0) {
+        buffer_release(&bodies);
+        return status;
     }
-    if (!failed(status) && state == INGEST_STORING) {
-        copy_scans_note(&ingest->scans, &ingest->batch);
+    if (state == INGEST_STORING) {
+        ingest->expired_if_applied = ingest->expired;
+        status = store_count_expired(request->store, &command.body.records_put, clock_now_ms(),
+                                     &ingest->expired_if_applied);
     }
     if (!failed(status)) {
+        command.body.records_put.sources = record_puts_sources(&ingest->batch, &ingest->arena);
         status = request->ops->propose(request->context, &command);
     }
     if (!failed(status)) {
         *link_to(request->list, NULL) = &ingest->batch;
+        *is_proposed = true;
     }
     buffer_release(&bodies);
     return status;
+}
+
+/* Propose the next command of the round, if it has one. */
+static struct status propose(struct ingest *ingest, enum ingest_state state, bool *is_proposed)
+{
+    *is_proposed = false;
+    while (ingest->round_applied < ingest->round.count) {
+        const struct status status = propose_batch(ingest, state, is_proposed);
+        if (failed(status) || *is_proposed) {
+            return status;
+        }
+        ingest->round_applied += ingest->batch.count;
+    }
+    return OK;
 }
 
 /* ---- Comparing ---- */
@@ -185,14 +215,17 @@ static void start_next_round(struct ingest *ingest)
     if (!failed(status) && has_passed_scans) {
         status = hand_over_step(&ingest->hand_over, ingest->request.store, &ingest->round);
     }
-    if (!failed(status) && ingest->round.count > 0) {
-        status = propose(ingest, is_compared ? INGEST_PASSING : INGEST_RAISING);
-    } else if (!failed(status) && !(has_passed_scans && hand_over_is_done(&ingest->hand_over))) {
-        become(ingest, INGEST_YIELDING);
-        status = ingest->request.ops->yield(ingest->request.context);
-    } else {
+    const bool is_done =
+        has_passed_scans && ingest->round.count == 0 && hand_over_is_done(&ingest->hand_over);
+    if (failed(status) || is_done) {
         finish(ingest, status);
         return;
+    }
+    bool is_proposed = false;
+    status = propose(ingest, is_compared ? INGEST_PASSING : INGEST_RAISING, &is_proposed);
+    if (!failed(status) && !is_proposed) {
+        become(ingest, INGEST_YIELDING);
+        status = ingest->request.ops->yield(ingest->request.context);
     }
     if (failed(status)) {
         finish(ingest, status);
@@ -218,7 +251,8 @@ static void count_raised(struct ingest *ingest)
     const size_t *from = (const void *)ingest->raised_from.data;
     for (size_t i = 0; i < ingest->batch.count; i++) {
         bool *is_accepted = &ingest->is_accepted[from[ingest->round_applied + i]];
-        if (!*is_accepted && !ingest->batch.found[i].is_duplicate) {
+        const struct lookup_result *found = &ingest->batch.found[i];
+        if (!*is_accepted && !found->is_duplicate && !found->is_left_out) {
             *is_accepted = true;
             ingest->accepted++;
         }
@@ -235,26 +269,15 @@ static void note_lookups(struct ingest *ingest)
     }
 }
 
-void ingest_on_applied(struct ingest *ingest, size_t new_count)
+static void continue_round(struct ingest *ingest)
 {
-    unlink_batch(ingest);
-    if (ingest->state == INGEST_STORING) {
-        ingest->accepted += new_count;
-        note_lookups(ingest);
-    } else if (ingest->state == INGEST_RAISING) {
-        count_raised(ingest);
+    bool is_proposed = false;
+    const struct status status = propose(ingest, ingest->state, &is_proposed);
+    if (failed(status)) {
+        finish(ingest, status);
+        return;
     }
-    if (ingest->level >= RECORD_HAND_OVER_LEVEL) {
-        hand_over_note(&ingest->hand_over, &ingest->batch, new_count);
-    }
-    ingest->needs_comparing =
-        ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);
-    ingest->round_applied += ingest->batch.count;
-    if (ingest->round_applied < ingest->round.count) {
-        struct status status = propose(ingest, ingest->state);
-        if (failed(status)) {
-            finish(ingest, status);
-        }
+    if (is_proposed) {
         return;
     }
     if (ingest->needs_comparing && ingest->state != INGEST_PASSING &&
@@ -264,6 +287,37 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
     }
     ingest->needs_comparing = false;
     start_next_round(ingest);
+}
+
+void ingest_on_applied(struct ingest *ingest, size_t new_count)
+{
+    unlink_batch(ingest);
+    if (ingest->state == INGEST_STORING) {
+        ingest->accepted += new_count;
+        ingest->expired = ingest->expired_if_applied;
+        note_lookups(ingest);
+        copy_scans_note(&ingest->scans, &ingest->batch);
+    } else if (ingest->state == INGEST_RAISING) {
+        count_raised(ingest);
+    }
+    if (ingest->level >= RECORD_HAND_OVER_LEVEL) {
+        hand_over_note(&ingest->hand_over, &ingest->batch, new_count);
+    }
+    ingest->needs_comparing =
+        ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);
+    ingest->round_applied += ingest->batch.count;
+    continue_round(ingest);
+}
+
+void ingest_on_overtaken(struct ingest *ingest)
+{
+    record_batch_doom(&ingest->batch, ingest->request.store);
+    unlink_batch(ingest);
+    if (++ingest->overtaken_count > OVERTAKEN_MAX) {
+        finish(ingest, fail(STATUS_BUSY, "the messages of these records keep being deleted"));
+        return;
+    }
+    continue_round(ingest);
 }
 
 void ingest_on_resumed(struct ingest *ingest)
@@ -278,6 +332,20 @@ void ingest_on_failed(struct ingest *ingest, struct status status)
         unlink_batch(ingest);
     }
     finish(ingest, status);
+}
+
+void ingest_on_answer(struct ingest *ingest, struct status status, struct apply_outcome outcome)
+{
+    const enum refusal refusal = (enum refusal)outcome.refusal;
+    if (failed(status)) {
+        ingest_on_failed(ingest, status);
+    } else if (refusal == REFUSAL_OVERTAKEN) {
+        ingest_on_overtaken(ingest);
+    } else if (refusal != REFUSAL_NONE) {
+        ingest_on_failed(ingest, fail(STATUS_REFUSED, "%s", refusal_reason(refusal)));
+    } else {
+        ingest_on_applied(ingest, outcome.value);
+    }
 }
 
 struct status ingest_start(struct ingest *ingest, const struct ingest_request *request)
@@ -295,7 +363,11 @@ struct status ingest_start(struct ingest *ingest, const struct ingest_request *r
         return status;
     }
     ingest->sequence_before = export.last_sequence;
-    status = propose(ingest, INGEST_STORING);
+    bool is_proposed = false;
+    status = propose(ingest, INGEST_STORING, &is_proposed);
+    if (!failed(status) && !is_proposed) {
+        status = fail(STATUS_NOT_FOUND, "the messages of these records were deleted");
+    }
     if (failed(status)) {
         release(ingest);
     }

@@ -77,6 +77,19 @@
  *   1. The submission fails with STATUS_UNKNOWN. Nothing of it is kept in memory.
  *   2. Feed 2 submits B again, to the new leader. B is a duplicate again, and step 4 follows.
  *
+ * What if the message is deleted meanwhile?
+ *   A command names its *sources*: the records of other commands whose facts it has merged in. The
+ *   store refuses it as overtaken if one of them is gone, and the same records are looked up again.
+ *   1. The undoing of an import is proposed. It deletes A.
+ *   2. A feed submits B. A is still stored, so the leader proposes A+B, with the source A.
+ *   3. Another feed submits C. The leader proposes A+B+C, with the source B.
+ *   4. A is deleted, and A+B is refused. That *dooms* A+B+C, so no further part is merged with it.
+ *      Otherwise the two submissions would pass the facts of A to each other for ever.
+ *   5. The leader proposes B alone. When A+B+C has been refused, too, it proposes B+C.
+ *   An *addition* is a part that the node has made for a message that it has read: a raised part,
+ *   and all that "What else adds parts?" lists. If its message is gone, an addition is left out.
+ *   Below PRECONDITION_LEVEL commands have no sources, so A+B is stored.
+ *
  * Limits. All of this runs on the loop.
  *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
  *     generations of copies. Usually one revision is read, for it includes the earlier ones.
@@ -84,6 +97,7 @@
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
+ *   - A submission that is overtaken more than 32 times fails with STATUS_BUSY.
  *   - A supplement is never raised, nor is a record whose revision is not a time.
  *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
  *
@@ -107,8 +121,8 @@ struct ingest_list {
 };
 
 struct ingest_ops {
-    /* Propose the command, which is not needed after the call. OK: ingest_on_applied() or
-     * ingest_on_failed() follows exactly once, later. */
+    /* Propose the command, which is not needed after the call. OK: ingest_on_applied(),
+     * ingest_on_overtaken() or ingest_on_failed() follows exactly once, later. */
     struct status (*propose)(void *context, struct command *command);
     /* Let the loop do other work. OK: ingest_on_resumed() or ingest_on_failed() follows exactly
      * once, later. */
@@ -128,6 +142,8 @@ struct ingest_request {
     struct codec_list records;
     /* The records are read from a log, and may be changed: see zone_shift.h. */
     bool shifts_zones;
+    /* The first so many records are additions. */
+    size_t addition_count;
     const struct ingest_ops *ops;
     void *context;
 };
@@ -171,28 +187,38 @@ struct ingest {
     struct arena arena;
 
     unsigned repeat_count;
+    unsigned overtaken_count;
     size_t accepted;
     bool is_accepted[STORE_RECORDS_MAX];
     /* As in struct lookup_result. */
     bool has_inherited[STORE_RECORDS_MAX];
     /* Of the request's records, new or not. */
     struct expired_tally expired;
+    /* The same with the batch in flight. */
+    struct expired_tally expired_if_applied;
     size_t shifted_count;
     size_t other_year_count;
     size_t mixed_count;
 };
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and
- * nothing is stored; STATUS_INVALID says which record is not valid, and why. */
+ * nothing is stored; STATUS_INVALID says which record is not valid, and why. STATUS_NOT_FOUND: all
+ * records are additions, and all were left out. */
 MUST_USE struct status ingest_start(struct ingest *ingest, const struct ingest_request *request);
 
 /* The command was applied, and `new_count` of its records were new. */
 void ingest_on_applied(struct ingest *ingest, size_t new_count);
+
+/* The command was refused with REFUSAL_OVERTAKEN. */
+void ingest_on_overtaken(struct ingest *ingest);
 
 void ingest_on_resumed(struct ingest *ingest);
 
 /* The command was refused or its outcome is unknown, leadership was lost, or nobody waits for the
  * result any more. `done` gets this status. */
 void ingest_on_failed(struct ingest *ingest, struct status status);
+
+/* Calls the one of the functions above that fits the answer to a proposal. */
+void ingest_on_answer(struct ingest *ingest, struct status status, struct apply_outcome outcome);
 
 #endif

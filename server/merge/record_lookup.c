@@ -16,9 +16,21 @@
 /* Bytes that one batch reads from the store or copies; it runs on the loop. */
 #define READ_SIZE_MAX ((size_t)4 << 20U)
 
+/* Bytes of msgpack around the texts of a source, at most. */
+#define SOURCE_OVERHEAD_SIZE 24U
+
+/* Where a part was found. */
+struct part_place {
+    /* NULL: in the store. */
+    const struct record_batch *batch;
+    /* The revision under which the part is stored, or will be. */
+    uint64_t revision;
+};
+
 /* A record that is not applied yet. */
 struct lookup_entry {
     const struct message_record *record;
+    struct part_place place;
     /* With all parts that were submitted before it; NULL if it was not looked up. */
     const struct message_record *merged;
     uint64_t top_revision;
@@ -35,6 +47,11 @@ void record_lookup_init(struct record_lookup *lookup, struct store *store, struc
     };
 }
 
+void record_lookup_release(struct record_lookup *lookup)
+{
+    buffer_release(&lookup->sources);
+}
+
 bool record_needs_lookup(const struct message_record *record)
 {
     return record_form_of(record)->kind == RECORD_MESSAGE &&
@@ -43,8 +60,75 @@ bool record_needs_lookup(const struct message_record *record)
 
 bool record_lookup_is_spent(const struct record_lookup *lookup)
 {
-    return lookup->reader.read_size + lookup->roster_size >= READ_SIZE_MAX;
+    return lookup->reader.read_size + lookup->roster_size >= READ_SIZE_MAX ||
+           lookup->sources.size / sizeof(struct batch_source) > STORE_SOURCES_MAX;
 }
+
+/* ---- Sources ---- */
+
+/* Facts were taken from a part with the serial and id of `named`. The serial is borrowed. */
+static void add_source(struct record_lookup *lookup, const struct message_record *named,
+                       struct part_place place)
+{
+    if (place.batch == lookup->batch) {
+        return;
+    }
+    char id[RECORD_ID_SIZE];
+    const struct batch_source source = {
+        .identity = {.kind = record_form_of(named)->kind,
+                     .serial = named->serial,
+                     .id = arena_copy(lookup->reader.arena, slice_of(message_record_id(named, id))),
+                     .revision = place.revision},
+        .batch = place.batch};
+    buffer_append(&lookup->sources, &source, sizeof source);
+    lookup->sources_size += SOURCE_OVERHEAD_SIZE + named->serial.size + source.identity.id.size;
+}
+
+/* Of the revision that the walk has read last. */
+static struct part_place place_of_walk(const struct revision_walk *walk)
+{
+    return (struct part_place){.revision = walk->query.below};
+}
+
+/* False if the store cannot tell. */
+static bool is_missing(struct store *store, const struct record_source *source)
+{
+    const struct story_query query = {.kind = source->kind,
+                                      .serial = source->serial,
+                                      .id = source->id,
+                                      .below = source->revision + 1,
+                                      .time_ms = source->revision};
+    struct arena arena = {0};
+    struct record_view view;
+    const struct status status = store_earlier(store, &arena, &query, &view);
+    arena_release(&arena);
+    return failed(status) ? status.code == STATUS_NOT_FOUND : view.revision != source->revision;
+}
+
+/* A record of the refused batch may be a duplicate, which the store has anyway. */
+static bool needs_batch(const struct record_batch *batch, const struct record_batch *refused,
+                        struct store *store)
+{
+    for (size_t i = 0; i < batch->source_count; i++) {
+        if (batch->sources[i].batch == refused && is_missing(store, &batch->sources[i].identity)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void record_batch_doom(struct record_batch *refused, struct store *store)
+{
+    refused->is_doomed = true;
+    for (const struct record_batch *older = refused; older != NULL; older = older->newer) {
+        for (struct record_batch *batch = older->newer; older->is_doomed && batch != NULL;
+             batch = batch->newer) {
+            batch->is_doomed = batch->is_doomed || needs_batch(batch, older, store);
+        }
+    }
+}
+
+/* ---- Merging one part ---- */
 
 static struct message_record *new_record(const struct record_lookup *lookup)
 {
@@ -85,7 +169,8 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
 static void merge_part(struct record_lookup *lookup, size_t index,
-                       const struct message_record *part, uint64_t top_revision)
+                       const struct message_record *part, uint64_t top_revision,
+                       struct part_place place)
 {
     struct lookup_result *found = &lookup->batch->found[index];
     const struct message_record *known = found->merged;
@@ -93,6 +178,8 @@ static void merge_part(struct record_lookup *lookup, size_t index,
     if (!is_of_message(part, found)) {
         return;
     }
+    add_source(lookup, &lookup->batch->records[index], place);
+    found->has_parts = true;
     found->is_mixed |= message_hides_beginning(part, &lookup->batch->records[index]);
     struct message_record *both = new_record(lookup);
     found->merged = both;
@@ -125,10 +212,15 @@ static void enter_records(struct record_lookup *lookup, const struct record_batc
 {
     struct lookup_entry *entries = arena_alloc(lookup->reader.arena, end - first, sizeof *entries);
     for (size_t i = first; i < end; i++) {
+        const struct lookup_result *found = &batch->found[i];
+        if (found->is_left_out) {
+            continue;
+        }
         struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
         entries[i - first] = (struct lookup_entry){.record = &batch->records[i],
-                                                   .merged = batch->found[i].merged,
-                                                   .top_revision = batch->found[i].top_revision,
+                                                   .place = {batch, found->put_revision},
+                                                   .merged = found->merged,
+                                                   .top_revision = found->top_revision,
                                                    .older = *bucket};
         *bucket = &entries[i - first];
     }
@@ -142,7 +234,9 @@ static void enter_earlier(struct record_lookup *lookup, size_t index)
             arena_alloc(lookup->reader.arena, lookup->batch->count, sizeof(struct lookup_entry *));
     }
     for (; lookup->in_flight != NULL; lookup->in_flight = lookup->in_flight->newer) {
-        enter_records(lookup, lookup->in_flight, 0, lookup->in_flight->count);
+        if (!lookup->in_flight->is_doomed) {
+            enter_records(lookup, lookup->in_flight, 0, lookup->in_flight->count);
+        }
     }
     enter_records(lookup, lookup->batch, lookup->entered_count, index);
     lookup->entered_count = index;
@@ -187,6 +281,7 @@ struct unapplied_part {
     size_t age;
     /* It includes the older parts of its message. */
     bool is_merged;
+    struct part_place place;
 };
 
 /* Of one serial and id, from the highest revision down. */
@@ -219,7 +314,7 @@ static struct unapplied_part unapplied_part_of(const struct lookup_entry *entry,
                            record_stored_body(entry->record, merged) == merged);
     return (struct unapplied_part){is_merged ? merged : entry->record,
                                    is_merged ? entry->top_revision : entry->record->revision, age,
-                                   is_merged};
+                                   is_merged, entry->place};
 }
 
 static void list_unapplied(const struct record_lookup *lookup, const struct message_record *record,
@@ -250,7 +345,7 @@ static void merge_unapplied(struct record_lookup *lookup, size_t index,
         const struct unapplied_part *part = &parts->items[parts->next++];
         const struct message_record *before = found->merged;
         if (part->age <= parts->age_max) {
-            merge_part(lookup, index, part->record, part->top_revision);
+            merge_part(lookup, index, part->record, part->top_revision, part->place);
         }
         if (found->merged != before) {
             parts->any_taken = true;
@@ -278,7 +373,7 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
     while (!failed(status)) {
         merge_unapplied(lookup, index, unapplied, part.revision);
         const struct message_record *before = found->merged;
-        merge_part(lookup, index, &part, part.revision);
+        merge_part(lookup, index, &part, part.revision, place_of_walk(&walk));
         bool was_late = walk.sequence > lowest_sequence;
         if (!was_late && !walk.is_out_of_order) {
             lowest_sequence = walk.sequence;
@@ -335,33 +430,38 @@ static bool may_precede(const struct message_record *original, const struct mess
 
 /* The newest record of the message `mid`. It may borrow from a batch in flight. */
 static bool find_newest(struct record_lookup *lookup, struct slice serial, uint64_t mid,
-                        struct message_record *out)
+                        struct message_record *out, struct part_place *place)
 {
     const struct message_record named = {.serial = serial, .mid = mid};
     const struct lookup_entry *entry = *bucket_of(lookup, &named);
     for (; entry != NULL; entry = entry->older) {
         if (have_same_id(entry->record, &named)) {
             *out = entry->merged != NULL ? *entry->merged : *entry->record;
+            *place = entry->place;
             return true;
         }
     }
     struct revision_walk walk;
     revision_walk_init(&walk, &lookup->reader, &named, 1);
-    return !failed(revision_walk_next(&walk, out));
+    const struct status status = revision_walk_next(&walk, out);
+    *place = place_of_walk(&walk);
+    return !failed(status);
 }
 
 /* The MID that the message `mid` is itself a copy of; 0 if that is not known. */
 static uint64_t original_of(struct record_lookup *lookup, struct slice serial, uint64_t mid)
 {
     struct message_record newest;
-    return find_newest(lookup, serial, mid, &newest) ? message_original(&newest) : 0;
+    struct part_place place;
+    return find_newest(lookup, serial, mid, &newest, &place) ? message_original(&newest) : 0;
 }
 
 /* The last revision of the original `mid` from before `copy_mid` was made; later verdicts are the
  * original's alone. `record` is the part in which the copy is made. STATUS_NOT_FOUND. */
 static struct status find_original(struct record_lookup *lookup,
                                    const struct message_record *record, uint64_t mid,
-                                   uint64_t copy_mid, struct message_record *out)
+                                   uint64_t copy_mid, struct message_record *out,
+                                   struct part_place *place)
 {
     const struct message_record named = {.serial = record->serial, .mid = mid};
     struct unapplied_parts unapplied;
@@ -375,10 +475,12 @@ static struct status find_original(struct record_lookup *lookup,
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
         return status;
     }
+    *place = place_of_walk(&walk);
     for (size_t i = 0; i < unapplied.count; i++) {
         const struct message_record *part = unapplied.items[i].record;
         if ((failed(status) || part->revision > out->revision) && !is_related(part, copy_mid) &&
             may_precede(part, record)) {
+            *place = unapplied.items[i].place;
             return copy_record(lookup, part, out);
         }
     }
@@ -392,10 +494,12 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
     const struct message_record *record = &lookup->batch->records[index];
     const struct message_record *known = lookup->batch->found[index].merged;
     struct message_record original;
-    struct status status = find_original(lookup, record, mid, copy_mid, &original);
+    struct part_place place;
+    struct status status = find_original(lookup, record, mid, copy_mid, &original, &place);
     if (failed(status) || message_left_unheld_before(&original, record->start_ms)) {
         return status;
     }
+    add_source(lookup, &(struct message_record){.serial = record->serial, .mid = mid}, place);
     struct message_record *merged = new_record(lookup);
     lookup->batch->found[index].merged = merged;
     if (record->mid != mid) {
@@ -479,15 +583,18 @@ static bool is_replaced_after(struct message_record original, const struct messa
 
 /* No copy of a split shows that it is the last, and so has to list the rejected recipients. The
  * original's newest record does. */
-static struct status merge_rejections(struct record_lookup *lookup, struct lookup_result *found)
+static struct status merge_rejections(struct record_lookup *lookup, size_t index)
 {
+    struct lookup_result *found = &lookup->batch->found[index];
+    const struct slice serial = lookup->batch->records[index].serial;
     struct message_record merged = *found->merged;
     struct message_record original = merged;
     bool was_split = false;
     for (size_t i = 0; i < MESSAGE_GENERATIONS_MAX; i++) {
         const struct message_record copy = original;
         const uint64_t mid = message_original(&copy);
-        if (mid == 0 || !find_newest(lookup, merged.serial, mid, &original)) {
+        struct part_place place;
+        if (mid == 0 || !find_newest(lookup, merged.serial, mid, &original, &place)) {
             break;
         }
         const struct message_relation *last = message_find_last_copy(&original);
@@ -497,6 +604,7 @@ static struct status merge_rejections(struct record_lookup *lookup, struct looku
         }
         was_split = was_split || is_to_split_copy(last);
         if (was_split) {
+            add_source(lookup, &(struct message_record){.serial = serial, .mid = mid}, place);
             message_inherit_rejections(original, true, lookup->reader.arena, &merged);
         }
     }
@@ -525,7 +633,7 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
         status = merge_relatives(lookup, index);
     }
     if (!failed(status) && record->sender_ip.size == 0) {
-        status = merge_rejections(lookup, &lookup->batch->found[index]);
+        status = merge_rejections(lookup, index);
     }
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

@@ -9,7 +9,7 @@
 
 #include "revision_walk.h"
 
-/* What record_lookup() found for one record; zero if the record was not looked up. */
+/* What record_lookup() found for one record; zero but for `put_revision` if the record was not looked up. */
 struct lookup_result {
     /* Of other messages with the same MID: the highest revision of the one before, or 0, and the
      * start of the one after, or UINT64_MAX. */
@@ -29,6 +29,12 @@ struct lookup_result {
     bool is_mixed;
     /* The original gave this copy the sending address that none of its own parts has. */
     bool has_inherited;
+    /* Another part of the same message was found. */
+    bool has_parts;
+    /* The revision of its put. A late part may go under that of a stored one. */
+    uint64_t put_revision;
+    /* It has no put, and all other fields are zero: it could only add to a message that is gone. */
+    bool is_left_out;
 };
 
 /* The body that a record is stored with: a late part and a supplement keep their own. */
@@ -38,6 +44,13 @@ static inline const struct message_record *record_stored_body(const struct messa
     return merged->revision > record->revision || record->supplement ? record : merged;
 }
 
+/* A record of another command whose facts were merged in. */
+struct batch_source {
+    struct record_source identity;
+    /* The batch in flight that had it, or NULL. That batch may be gone, so the pointer is only compared. */
+    const struct record_batch *batch;
+};
+
 /* The records of one command. */
 struct record_batch {
     const struct message_record *records;
@@ -45,6 +58,10 @@ struct record_batch {
     size_t count;
     /* Bytes that they take in their command, at most. */
     size_t size;
+    const struct batch_source *sources;
+    size_t source_count;
+    /* One of its sources was refused, so it will be refused, too. No record is merged with it. */
+    bool is_doomed;
     /* In the list of batches in flight. */
     struct record_batch *newer;
 };
@@ -61,12 +78,17 @@ struct record_lookup {
     size_t entered_count;
     /* Bytes of rosters that were merged; each part of a large mailing costs its whole roster. */
     size_t roster_size;
+    /* Of struct batch_source, for all records so far; and the bytes that they take in a command, at most. */
+    struct buffer sources;
+    size_t sources_size;
 };
 
 /* `in_flight` is the oldest batch in flight, or NULL. Results are allocated from `arena`, and
  * borrow from nothing but it and `batch`. */
 void record_lookup_init(struct record_lookup *lookup, struct store *store, struct arena *arena,
                         const struct record_batch *batch, const struct record_batch *in_flight);
+
+void record_lookup_release(struct record_lookup *lookup);
 
 /* False for a web request, and for a complete record without a MID. */
 bool record_needs_lookup(const struct message_record *record);
@@ -77,5 +99,8 @@ bool record_lookup_is_spent(const struct record_lookup *lookup);
 /* Set `found[index]` of the batch; `index` never falls. Once the reader is spent, the
  * result may lack parts. On the thread that applies. */
 MUST_USE struct status record_lookup(struct record_lookup *lookup, size_t index);
+
+/* The store has refused this batch, which is still in the list. Mark the newer ones that cannot be applied without it. */
+void record_batch_doom(struct record_batch *refused, struct store *store);
 
 #endif

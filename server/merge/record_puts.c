@@ -34,6 +34,8 @@ struct maker {
     /* For the keys of one record after another. */
     struct arena keys;
     struct buffer packed;
+    /* Bytes of the look-up's `sources` that belong to the records which the command takes. */
+    size_t taken_sources_size;
 };
 
 static void index_record(const struct message_record *record, uint64_t level, bool is_late,
@@ -179,15 +181,20 @@ static struct status make_merged_put(struct maker *maker, size_t index,
     if (failed(status)) {
         return status;
     }
+    struct lookup_result *found = &lookup->batch->found[index];
     if (!is_merged) {
-        lookup->batch->found[index] = (struct lookup_result){0};
+        *found = (struct lookup_result){.put_revision = record->revision};
         return make_put(maker, record, &(struct lookup_result){.merged = record}, out);
     }
-    const struct message_record *merged = lookup->batch->found[index].merged;
-    status = make_put(maker, record, &lookup->batch->found[index], out);
-    if (!failed(status) && merged->revision > record->revision) {
+    if (index < options->addition_count && !found->has_parts) {
+        *found = (struct lookup_result){.is_left_out = true};
+        return OK;
+    }
+    status = make_put(maker, record, found, out);
+    if (!failed(status) && found->merged->revision > record->revision) {
         status = record_revision_of_late(&lookup->reader, record, &out->revision);
     }
+    found->put_revision = out->revision;
     return status;
 }
 
@@ -219,9 +226,13 @@ static struct status make_puts(struct maker *maker, const struct record_batch *b
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, batch->count);
         }
-        bool is_full = size > options->size_max || record_lookup_is_spent(&maker->lookup);
+        const bool is_full = size + maker->lookup.sources_size > options->size_max ||
+                             record_lookup_is_spent(&maker->lookup);
         if (is_full && i > 0 && i < *count) {
             *count = i;
+        }
+        if (i < *count) {
+            maker->taken_sources_size = maker->lookup.sources.size;
         }
     }
     return OK;
@@ -243,17 +254,35 @@ struct status record_puts_make(const struct record_puts_options *options,
         return fail(STATUS_NO_MEMORY, "take records");
     }
     struct maker maker = {.options = options};
-    struct status status = make_puts(&maker, batch, records->items, puts, &out->count);
+    size_t count = 0;
+    struct status status = make_puts(&maker, batch, records->items, puts, &count);
+    const struct slice sources = {maker.lookup.sources.data, maker.taken_sources_size};
+    batch->sources = arena_copy(options->arena, sources).data;
+    batch->source_count = sources.size / sizeof *batch->sources;
+    record_lookup_release(&maker.lookup);
     arena_release(&maker.keys);
     buffer_release(&maker.packed);
     if (failed(status)) {
         return status;
     }
-    batch->count = out->count;
-    for (size_t i = 0; i < out->count; i++) {
+    batch->count = count;
+    for (size_t i = 0; i < count; i++) {
+        if (batch->found[i].is_left_out) {
+            continue;
+        }
         puts[i].body.data = options->bodies->data + offset;
         offset += puts[i].body.size;
         batch->size += size_of(&puts[i]);
+        puts[out->count++] = puts[i];
     }
     return OK;
+}
+
+struct codec_list record_puts_sources(const struct record_batch *batch, struct arena *arena)
+{
+    struct record_source *sources = arena_alloc(arena, batch->source_count, sizeof *sources);
+    for (size_t i = 0; i < batch->source_count; i++) {
+        sources[i] = batch->sources[i].identity;
+    }
+    return (struct codec_list){.items = sources, .count = batch->source_count};
 }

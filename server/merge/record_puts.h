@@ -26,13 +26,18 @@ struct record_puts_options {
     bool looks_up_all;
     /* Not NULL: records take the zone of their stored message, in place, and are counted here. */
     size_t *shifted_count;
+    /* The first so many records are additions (ingest.h). One whose message is not found gets no put. */
+    size_t addition_count;
 };
 
-/* From a list of struct message_record make one of struct record_put, of at least the first record.
- * `*batch` gets the same records, for the look-ups of later commands. STATUS_INVALID says which
+/* From a list of struct message_record make one of struct record_put. `*batch` gets the records that
+ * this covers, at least the first, for the look-ups of later commands. STATUS_INVALID says which
  * record is not valid, and why; STATUS_BUSY: the cluster's level is too low; STATUS_NO_MEMORY. */
 MUST_USE struct status record_puts_make(const struct record_puts_options *options,
                                         const struct codec_list *records,
                                         struct record_batch *batch, struct codec_list *out);
+
+/* The `sources` of the batch's command. */
+struct codec_list record_puts_sources(const struct record_batch *batch, struct arena *arena);
 
 #endif

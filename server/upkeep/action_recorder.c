@@ -104,15 +104,25 @@ static struct status find_messages(struct chore *chore)
     struct message_record *parts =
         arena_alloc(&recorder->arena, recorder->action_count, sizeof *parts);
     recorder->parts = (struct codec_list){.items = parts};
+    recorder->addition_count = 0;
     for (size_t i = 0; i < recorder->action_count; i++) {
-        struct message_record *part = &parts[recorder->parts.count];
-        const struct status status = action_target_part(
-            chore->daemon->store, &recorder->reach, &recorder->actions[i], &recorder->arena, part);
+        struct message_record part;
+        bool is_archived = false;
+        const struct status status =
+            action_target_part(chore->daemon->store, &recorder->reach, &recorder->actions[i],
+                               &recorder->arena, &part, &is_archived);
         if (status.code == STATUS_CORRUPT) {
             return status;
         }
         recorder->is_found[i] = !failed(status);
-        recorder->parts.count += !failed(status) && part->mid != 0;
+        if (failed(status) || part.mid == 0) {
+            continue;
+        }
+        parts[recorder->parts.count++] = part;
+        if (!is_archived) {
+            parts[recorder->parts.count - 1] = parts[recorder->addition_count];
+            parts[recorder->addition_count++] = part;
+        }
     }
     return OK;
 }
@@ -122,14 +132,7 @@ static struct status find_messages(struct chore *chore)
 static void on_proposed(void *context, struct status status, struct apply_outcome outcome)
 {
     struct action_recorder *recorder = context;
-    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
-        status = fail(STATUS_REFUSED, "%s", refusal_reason((enum refusal)outcome.refusal));
-    }
-    if (failed(status)) {
-        ingest_on_failed(&recorder->ingest, status);
-    } else {
-        ingest_on_applied(&recorder->ingest, outcome.value);
-    }
+    ingest_on_answer(&recorder->ingest, status, outcome);
 }
 
 static struct status propose(void *context, struct command *command)
@@ -165,13 +168,15 @@ static struct status submit(struct chore *chore, struct status status)
                                            .list = chore->daemon->ingests,
                                            .feed = slice_of("response actions"),
                                            .records = recorder->parts,
+                                           .addition_count = recorder->addition_count,
                                            .ops = &ops,
                                            .context = recorder};
     status = ingest_start(&recorder->ingest, &request);
     if (!failed(status)) {
         chore_wait(chore);
     }
-    return status;
+    /* Deleted messages are looked for again, like missing ones: the archive may have them. */
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
 static void release(struct chore *chore)

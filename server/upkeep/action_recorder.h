@@ -43,6 +43,8 @@ struct action_recorder {
     bool is_found[RECORDER_TURN_MAX];
     size_t action_count;
     struct codec_list parts;
+    /* The first so many parts are for messages of the store, the others for those of the archive. */
+    size_t addition_count;
     struct ingest ingest;
 };
 

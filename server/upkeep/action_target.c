@@ -401,16 +401,16 @@ struct status action_target_find(struct store *store, struct archive_reach *reac
 
 struct status action_target_part(struct store *store, struct archive_reach *reach,
                                  const struct action_view *action, struct arena *arena,
-                                 struct message_record *out)
+                                 struct message_record *out, bool *is_archived)
 {
     struct search search = begin_search(store, action);
-    bool is_archived = false;
+    *is_archived = false;
     *out = (struct message_record){0};
-    struct status status = find(&search, reach, &is_archived);
+    struct status status = find(&search, reach, is_archived);
     if (!failed(status)) {
         status = search.best == NULL || search.is_tied
                      ? fail(STATUS_NOT_FOUND, "no logged message fits the action")
-                     : make_part(&search, is_archived, arena, out);
+                     : make_part(&search, *is_archived, arena, out);
     }
     arena_release(&search.arena);
     return status;

@@ -36,10 +36,10 @@ MUST_USE struct status action_target_find(struct store *store, struct archive_re
 
 /*
  * On a worker thread. `*out` lies in `arena`, and is to be submitted; its MID is 0 if the message has the action
- * already. STATUS_NOT_FOUND: no stored or archived message fits.
+ * already. STATUS_NOT_FOUND: no stored or archived message fits. `*is_archived`: only the archive has the message.
  */
 MUST_USE struct status action_target_part(struct store *store, struct archive_reach *reach,
                                           const struct action_view *action, struct arena *arena,
-                                          struct message_record *out);
+                                          struct message_record *out, bool *is_archived);
 
 #endif

@@ -30,15 +30,10 @@ struct submission {
 static void on_proposed(void *argument, struct status status, struct apply_outcome outcome)
 {
     struct submission *submission = argument;
-    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
-        status = fail(STATUS_REFUSED, "%s", refusal_name((enum refusal)outcome.refusal));
+    if (submission->feed->world->options.sabotage == SABOTAGE_DUPLICATE) {
+        outcome.value = (uint32_t)submission->proposed_count;
     }
-    if (failed(status)) {
-        ingest_on_failed(&submission->ingest, status);
-        return;
-    }
-    bool lies = submission->feed->world->options.sabotage == SABOTAGE_DUPLICATE;
-    ingest_on_applied(&submission->ingest, lies ? submission->proposed_count : outcome.value);
+    ingest_on_answer(&submission->ingest, status, outcome);
 }
 
 static struct status propose(void *context, struct command *command)

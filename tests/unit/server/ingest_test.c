@@ -26,6 +26,7 @@ struct submission {
     struct slice command;
     /* The op with this letter fails. */
     char failing;
+    size_t addition_count;
     size_t accepted;
 };
 
@@ -45,7 +46,12 @@ static struct status write_letter(struct submission *submission, char letter)
 static struct status propose(void *context, struct command *command)
 {
     struct submission *submission = context;
-    submission->command = arena_copy(&arena, fixture_encode(&fixture, *command));
+    struct buffer bytes = {0};
+    command->stamp = (struct stamp){
+        .at_ms = fixture.at_ms++, .actor = slice_of("uid 0"), .origin = slice_of("local")};
+    CHECK_OK(store_encode_command(fixture.store, command, &bytes));
+    submission->command = arena_copy(&arena, buffer_slice(&bytes));
+    buffer_release(&bytes);
     CHECK(submission->command.size <= CONSENSUS_COMMAND_SIZE_MAX);
     return write_letter(submission, 'P');
 }
@@ -70,6 +76,7 @@ static struct status start(struct submission *submission, struct message_record 
                                            .list = &list,
                                            .feed = slice_of("test"),
                                            .records = {.items = records, .count = count},
+                                           .addition_count = submission->addition_count,
                                            .ops = &ops,
                                            .context = submission};
     return ingest_start(&submission->ingest, &request);
@@ -82,6 +89,15 @@ static size_t apply(const struct submission *submission)
     CHECK_OK(command_decode(submission->command, &arena, &command));
     CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
     return fixture.outcome.value;
+}
+
+/* Apply the command in flight, and tell the submission whatever has come of it. */
+static void answer(struct submission *submission)
+{
+    struct command command;
+    CHECK_OK(command_decode(submission->command, &arena, &command));
+    (void)fixture_apply(&fixture, command);
+    ingest_on_answer(&submission->ingest, OK, fixture.outcome);
 }
 
 static void run_to_end(struct submission *submission)
@@ -257,7 +273,7 @@ static void test_merged_with_batches_in_flight(void **state)
 static void test_late_after_refused_batch(void **state)
 {
     (void)state;
-    open_at_level(STORE_LEVEL);
+    open_at_level(PRECONDITION_LEVEL - 1);
     struct message_record parts[] = {arrival(1000), bounce_and_end(3000), delivery(2000)};
     struct submission submissions[2] = {0};
     submit(&parts[0], 1, "PD", 1);
@@ -678,6 +694,217 @@ static void test_retry_keeps_current_record(void **state)
     }
 }
 
+/* ---- Deletions that come first ---- */
+
+/* Nothing is deleted from a store whose index is not in its present form. */
+static void open_indexed(void)
+{
+    const struct command steps[] = {
+        {.type = COMMAND_INDEX_CONVERT, .body.index_convert = {7, STORE_CONVERT_MAX}},
+        {.type = COMMAND_INDEX_REKEY,
+         .body.index_rekey = {.steps = 1, .level = STORE_KEY_LEVEL_MAX}},
+    };
+    open_at_level(STORE_LEVEL);
+    CHECK_U64(fixture_apply(&fixture, steps[0]), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, steps[1]), REFUSAL_NONE);
+}
+
+static void delete_record(uint64_t sequence)
+{
+    struct export_view export;
+    struct deleted_record record = {sequence};
+    CHECK_OK(store_export(fixture.store, &arena, &export));
+    const struct records_undo undo = {
+        .deletion = {.records = {&record, 1}, .seen = export.last_sequence}};
+    CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_RECORDS_UNDO,
+                                                       .body.records_undo = undo}),
+              REFUSAL_NONE);
+    CHECK_U64(fixture.outcome.value, 1);
+}
+
+/* The example in ingest.h. */
+static void test_deleted_while_two_feeds_write(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record parts[] = {arrival(1000), delivery(2000), bounce_and_end(3000)};
+    struct submission submissions[2] = {0};
+    submit(&parts[0], 1, "PD", 1);
+    CHECK_OK(start(&submissions[0], &parts[1], 1));
+    CHECK_OK(start(&submissions[1], &parts[2], 1));
+    delete_record(1);
+    for (size_t i = 0; i < 4; i++) {
+        answer(&submissions[i % 2]);
+    }
+    check_end(&submissions[0], "PPD", 1);
+    check_end(&submissions[1], "PPD", 1);
+    check_revisions("2000 delivered, 3000 delivered bounced");
+    CHECK_U64(count_current("ann@example.com"), 0);
+    close_store();
+}
+
+/* The second batch is applied although the first is refused: the record that it has merged is stored. */
+static void test_duplicate_of_refused_batch_is_a_source(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record parts[] = {arrival(1000), delivery(2000), arrival(1000),
+                                     bounce_and_end(3000), delivery(2000)};
+    parts[0].mid = parts[1].mid = 6;
+    struct submission submissions[3] = {0};
+    submit(&parts[0], 1, "PD", 1);
+    submit(&parts[2], 1, "PD", 1);
+    CHECK_OK(start(&submissions[0], &parts[1], 2));
+    CHECK_OK(start(&submissions[1], &parts[4], 1));
+    delete_record(1);
+    answer(&submissions[0]);
+    CHECK(list.in_flight == &submissions[1].ingest.batch && !list.in_flight->is_doomed);
+    CHECK_OK(start(&submissions[2], &parts[3], 1));
+    run_to_end(&submissions[1]);
+    run_to_end(&submissions[0]);
+    run_to_end(&submissions[2]);
+    check_revisions(
+        "1000 ann pending pending, 2000 ann delivered pending, 3000 ann delivered bounced");
+    close_store();
+}
+
+static void test_other_deletion_refuses_nothing(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record parts[] = {arrival(1000), arrival(1000), delivery(2000)};
+    struct submission submission = {0};
+    parts[0].mid = 6;
+    submit(parts, 2, "PD", 2);
+    CHECK_OK(start(&submission, &parts[2], 1));
+    delete_record(1);
+    answer(&submission);
+    check_end(&submission, "PD", 1);
+    close_store();
+}
+
+/* The delivery was late only because of the refused batch. */
+static void test_source_in_refused_batch(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record parts[] = {arrival(1000), bounce_and_end(3000), delivery(2000)};
+    struct submission submissions[2] = {0};
+    submit(&parts[0], 1, "PD", 1);
+    CHECK_OK(start(&submissions[0], &parts[1], 1));
+    CHECK_OK(start(&submissions[1], &parts[2], 1));
+    ingest_on_failed(&submissions[0].ingest, fail(STATUS_REFUSED, "the outbox is full"));
+    answer(&submissions[1]);
+    answer(&submissions[1]);
+    check_end(&submissions[1], "PPD", 1);
+    check_revisions("1000 ann pending pending, 2000 ann delivered pending");
+    close_store();
+}
+
+static void test_raised_part_of_deleted_message(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record parts[] = {delivery(1000), arrival(1000)};
+    struct submission submission = {0};
+    submit(&parts[0], 1, "PD", 1);
+    CHECK_OK(start(&submission, &parts[1], 1));
+    answer(&submission);
+    delete_record(1);
+    answer(&submission);
+    check_end(&submission, "PPD", 0);
+    check_revisions("");
+    close_store();
+}
+
+static void test_copy_of_deleted_original(void **state)
+{
+    (void)state;
+    struct message_relation from = {.relation = slice_of("split_from"), .mid = 4};
+    for (size_t is_deleted = 0; is_deleted < 2; is_deleted++) {
+        open_indexed();
+        struct message_record family[] = {arrival(1000), delivery(2000)};
+        struct submission submission = {0};
+        family[0].mid = 4;
+        family[1].relations = (union message_relation_list){{&from, 1}};
+        submit(&family[0], 1, "PD", 1);
+        CHECK_OK(start(&submission, &family[1], 1));
+        if (is_deleted) {
+            delete_record(1);
+            answer(&submission);
+        }
+        run_to_end(&submission);
+        check_revisions(is_deleted ? "2000 delivered" : "2000 ann delivered");
+        close_store();
+    }
+}
+
+static void test_scan_for_deleted_copy(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_relation relations[] = {{.relation = slice_of("split_into"), .mid = 5},
+                                           {.relation = slice_of("split_from"), .mid = 4}};
+    struct message_record family[] = {delivery(2000), delivery(2000)};
+    struct message_record scan = part(2000, NULL, 0);
+    struct submission submission = {0};
+    for (size_t i = 0; i < 2; i++) {
+        family[i].mid = 4 + i;
+        family[i].relations = (union message_relation_list){{&relations[i], 1}};
+    }
+    scan.mid = 4;
+    scan.revision = 100;
+    scan.supplement = true;
+    submit(family, 2, "PD", 2);
+    CHECK_OK(start(&submission, &scan, 1));
+    answer(&submission);
+    delete_record(2);
+    answer(&submission);
+    check_end(&submission, "PPD", 1);
+    check_revisions("");
+    close_store();
+}
+
+/* MID 7 is gone before the submission begins, and MID 6 is deleted meanwhile. */
+static void test_additions(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record messages[] = {arrival(1000), arrival(1000)};
+    struct message_record additions[] = {part(1016, NULL, 0), part(1016, NULL, 0),
+                                         part(1016, NULL, 0), part(1016, NULL, 0)};
+    struct submission submission = {.addition_count = 4};
+    struct store_size size;
+    messages[0].mid = additions[0].mid = 6;
+    additions[1].mid = additions[2].mid = 7;
+    submit(messages, 2, "PD", 2);
+    CHECK_CODE(start(&(struct submission){.addition_count = 2}, &additions[1], 2),
+               STATUS_NOT_FOUND);
+    CHECK_OK(start(&submission, additions, 4));
+    delete_record(1);
+    answer(&submission);
+    answer(&submission);
+    check_end(&submission, "PPD", 1);
+    check_revisions("1000 ann pending pending, 1016 ann pending pending");
+    store_size(fixture.store, &size);
+    CHECK_U64(size.record_count, 2);
+    close_store();
+}
+
+static void test_overtaken_too_often(void **state)
+{
+    (void)state;
+    open_indexed();
+    struct message_record record = arrival(1000);
+    struct submission submission = {0};
+    CHECK_OK(start(&submission, &record, 1));
+    while (last_letter(&submission) == 'P') {
+        ingest_on_overtaken(&submission.ingest);
+    }
+    CHECK(last_letter(&submission) == 'F' && strlen(submission.letters) == 34);
+    close_store();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -702,6 +929,15 @@ int main(void)
         cmocka_unit_test(test_split),
         cmocka_unit_test(test_scan_reaches_copy),
         cmocka_unit_test(test_retry_keeps_current_record),
+        cmocka_unit_test(test_deleted_while_two_feeds_write),
+        cmocka_unit_test(test_duplicate_of_refused_batch_is_a_source),
+        cmocka_unit_test(test_other_deletion_refuses_nothing),
+        cmocka_unit_test(test_source_in_refused_batch),
+        cmocka_unit_test(test_raised_part_of_deleted_message),
+        cmocka_unit_test(test_copy_of_deleted_original),
+        cmocka_unit_test(test_scan_for_deleted_copy),
+        cmocka_unit_test(test_additions),
+        cmocka_unit_test(test_overtaken_too_often),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
