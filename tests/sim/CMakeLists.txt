@@ -17,10 +17,12 @@ add_executable(muster-sim
     sim_world.c
     history.c
     muster_sim.c
+    whole_alert.c
     whole_analyst.c
     whole_case_check.c
     whole_casebook.c
     whole_check.c
+    whole_deletion.c
     whole_device.c
     whole_feed.c
     whole_http.c
@@ -51,7 +53,7 @@ add_check(sim.history_test run ci COMMAND history_test)
 
 # Where a mutant of sim_mutant.c stands before what it mutates.
 foreach(name crc32c wal_record_decode wal_stage wal_set_term wal_set_vote wal_failure log_io_has_room
-        store_verify key_is_present key_was_exposed)
+        store_verify key_is_present key_was_exposed precondition_records_put precondition_mailbox_take)
     target_link_options(muster-sim PRIVATE LINKER:--wrap=${name})
 endforeach()
 
@@ -94,6 +96,7 @@ add_simulation(roles_fifty 30 --machine digest --roles --nodes 50)
 add_simulation(whole 30 --whole --nodes 3)
 add_simulation(whole_five 8 --whole --nodes 5)
 add_simulation(whole_threats 2 --whole --threats)
+add_simulation(whole_deletes 4 --deletes --nodes 3)
 add_simulation(whole_roles 6 --whole --roles --nodes 5)
 add_simulation(cases 10 --cases --nodes 3)
 
@@ -135,6 +138,8 @@ add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" 
     --seeds 9..300)
 add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key
     --seeds 8..300)
+add_control(sees_returning_message "rule: stale read: message [0-9]+ is back" --deletes --mutant sources)
+add_control(sees_alert_beside_case "rule: stale read: an alert opens" --deletes --mutant audit-seen)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
     --seeds 34..300)
 add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup --seeds 2..300)

@@ -132,6 +132,7 @@ enum {
     KEY_CASES = 'c',
     KEY_WHOLE = 'w',
     KEY_THREATS = 1000,
+    KEY_DELETES,
 };
 
 static const struct argp_option option_rows[] = {
@@ -148,6 +149,8 @@ static const struct argp_option option_rows[] = {
      "what the entries are applied to (default store; digest is fast)", 0},
     {"whole", KEY_WHOLE, NULL, 0, "whole nodes: their workers too, a cloud, operators and feeds",
      0},
+    {"deletes", KEY_DELETES, NULL, 0,
+     "whole nodes that delete, undo and close alerts while feeds write", 0},
     {"cases", KEY_CASES, NULL, 0, "whole nodes at work on cases and response actions", 0},
     {"sabotage", KEY_SABOTAGE, "NAME", 0,
      "do something wrong, to see that it is noticed: snapshot, replica, record; with --whole also "
@@ -158,7 +161,7 @@ static const struct argp_option option_rows[] = {
     {"mutant", KEY_MUTANT, "NAME", 0,
      "the product without one of its invariants: sync, late-sync, directory, rewrite, checksum, "
      "tail, term, vote, poison, room, index, commit, close, store-sync, image-sync, verify; "
-     "with --whole stale-key, exposed-key",
+     "with --whole stale-key, exposed-key; with --deletes sources, audit-seen",
      0},
     {"steps", KEY_STEPS, "N", 0, "steps of bad weather in a seed (default 400)", 0},
     {"trace", KEY_TRACE, "SEED", 0, "run one seed and print what happens", 0},
@@ -182,6 +185,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case KEY_ROT: soak->sim.rot = true; break;
     case KEY_MUTANT: good = parse_mutant(text, &soak->sim.mutant); break;
     case KEY_WHOLE: soak->sim.whole = true; break;
+    case KEY_DELETES: soak->sim.whole = soak->sim.deletes = true; break;
     case KEY_CASES: soak->sim.whole = soak->sim.cases = true; break;
     case KEY_MACHINE:
         soak->sim.real_store = strcmp(text, "store") == 0;

@@ -109,6 +109,8 @@ enum mutant {
     MUTANT_STALE_KEY,   /* A secret sealed by another key than the present one is taken. */
     MUTANT_EXPOSED_KEY, /* Whoever is removed goes on knowing the key. */
     MUTANT_VERIFY,      /* A store is not verified before it is opened. */
+    MUTANT_SOURCES,     /* A put is taken although a record that it was merged with is gone. */
+    MUTANT_AUDIT_SEEN,  /* A report is taken although a case has overtaken it. */
     MUTANT_COUNT,
 };
 
@@ -122,6 +124,7 @@ struct sim_options {
     bool quiet;              /* Few proposals. */
     bool rot;                /* Bits rot in every seed, with changes of the members, too. */
     bool whole;              /* The workers, too, and a cloud. */
+    bool deletes;            /* Messages are deleted and alerts closed while feeds write. */
     bool cases;              /* Cases and response actions; whole_cases.h. */
     bool trace;
     enum sabotage sabotage;

@@ -38,6 +38,8 @@ static const char *const names[MUTANT_COUNT] = {
     [MUTANT_VERIFY] = "verify",
     [MUTANT_STALE_KEY] = "stale-key",
     [MUTANT_EXPOSED_KEY] = "exposed-key",
+    [MUTANT_SOURCES] = "sources",
+    [MUTANT_AUDIT_SEEN] = "audit-seen",
 };
 
 const char *mutant_name(enum mutant mutant)
@@ -112,6 +114,23 @@ bool __wrap_key_is_present(struct apply *apply, uint64_t key_epoch);
 bool __wrap_key_is_present(struct apply *apply, uint64_t key_epoch)
 {
     return present == MUTANT_STALE_KEY || __real_key_is_present(apply, key_epoch);
+}
+
+enum refusal __real_precondition_records_put(struct apply *apply, const struct records_put *put);
+enum refusal __wrap_precondition_records_put(struct apply *apply, const struct records_put *put);
+
+enum refusal __wrap_precondition_records_put(struct apply *apply, const struct records_put *put)
+{
+    return present == MUTANT_SOURCES ? REFUSAL_NONE : __real_precondition_records_put(apply, put);
+}
+
+enum refusal __real_precondition_mailbox_take(struct apply *apply, const struct mailbox_take *take);
+enum refusal __wrap_precondition_mailbox_take(struct apply *apply, const struct mailbox_take *take);
+
+enum refusal __wrap_precondition_mailbox_take(struct apply *apply, const struct mailbox_take *take)
+{
+    return present == MUTANT_AUDIT_SEEN ? REFUSAL_NONE
+                                        : __real_precondition_mailbox_take(apply, take);
 }
 
 void __real_key_was_exposed(struct apply *apply, const struct member *member);

@@ -12,6 +12,8 @@
  *     whole_operator.c who registers, pauses, adds credentials
  *     whole_feed.c     who submits records through ingest, and again until they are taken
  *     whole_mail.c     what happened to each message, its parts, and what must be stored of it
+ *     whole_deletion.c who deletes and undoes messages meanwhile, with --deletes
+ *     whole_alert.c    who reports campaigns, contains them and closes their alerts, with --deletes
  *     whole_register.c who reads and swaps one value, and writes down what was answered
  *     whole_lone.c     appliances that stand alone
  *     whole_join.c     ... and ask to be admitted
@@ -78,6 +80,9 @@ enum whole_count {
     WHOLE_CASEBOOK_WRITES,
     WHOLE_COLLEAGUE, /* Changes made in the cloud itself. */
     WHOLE_RESPONSES, /* Carried out by the module. */
+    WHOLE_DELETED,   /* Messages. */
+    WHOLE_CLOSED,    /* Alerts. */
+    WHOLE_OVERTAKEN, /* Commands. */
     WHOLE_COUNT_COUNT,
 };
 
@@ -220,12 +225,22 @@ struct whole_message {
     /* Its parts with their repetitions, and how many of those were acknowledged. */
     unsigned part_count;
     unsigned acknowledged_count;
+    /* Its parts with the arrival that are not acknowledged, and the submissions under way that have one. */
+    unsigned open_arrival_count;
+    /* Of its records, as the last deletion that was proposed has it. */
+    uint64_t first_sequence;
+    bool is_deleted;
 };
 
 struct whole_part {
     uint64_t mid;
     enum part_kind kind;
 };
+
+static inline bool part_has_arrival(struct whole_part part)
+{
+    return part.kind == PART_ARRIVAL || part.kind == PART_WHOLE;
+}
 
 struct feed {
     struct world *world;
@@ -379,6 +394,14 @@ void operator_start(struct world *world);
 void feed_start(struct world *world);
 bool feed_idle(const struct world *world);
 void feed_poke(struct world *world);
+/* A feed that is idle submits a late part of this message once more, at once. */
+void feed_bring_again(struct world *world, uint64_t mid);
+
+/* whole_deletion.c, whole_alert.c */
+void deletion_start(struct world *world);
+void deletion_note_applied(struct world *world, const struct command *command);
+void alert_start(struct world *world);
+void alert_check_applied(struct sim_node *node, const struct command *command);
 
 /* whole_mail.c */
 /* Decide what happens to one more message, and add its parts to the backlog. False: no space. */
@@ -389,6 +412,9 @@ struct message_record mail_record(const struct whole *whole, struct whole_part p
                                   struct arena *arena);
 /* Some messages have no form in the cloud. */
 uint64_t mail_kind(const struct whole *whole, uint64_t mid);
+/* A list of struct record_view: those of the message that were flushed. */
+struct codec_list mail_revisions(const struct world *world, struct store *store, uint64_t mid,
+                                 struct arena *arena);
 void mail_check_end(struct world *world, struct store *store);
 
 /* whole_register.c */

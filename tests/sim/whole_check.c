@@ -39,6 +39,9 @@ const char *whole_count_name(enum whole_count count)
         [WHOLE_CASEBOOK_WRITES] = "writes to them",
         [WHOLE_COLLEAGUE] = "writes of a colleague",
         [WHOLE_RESPONSES] = "response actions",
+        [WHOLE_DELETED] = "messages deleted",
+        [WHOLE_CLOSED] = "alerts closed",
+        [WHOLE_OVERTAKEN] = "commands overtaken",
     };
     return names[count];
 }
@@ -168,6 +171,7 @@ void whole_check_applied(struct sim_node *node, struct slice entry, uint32_t ref
     struct arena arena = {0};
     struct command command;
     check_secrets(world, entry);
+    world->whole->counts[WHOLE_OVERTAKEN] += refusal == REFUSAL_OVERTAKEN;
     if (refusal == REFUSAL_NONE && !failed(command_decode(entry, &arena, &command))) {
         const struct member_set *set = &command.body.member_set;
         bool admits = command.type == COMMAND_MEMBER_ADMIT;
@@ -180,6 +184,8 @@ void whole_check_applied(struct sim_node *node, struct slice entry, uint32_t ref
             check_membership(world, lone);
         }
         key_check_applied(node, &command);
+        deletion_note_applied(world, &command);
+        alert_check_applied(node, &command);
     }
     arena_release(&arena);
 }

@@ -21,6 +21,8 @@ struct submission {
     struct ingest ingest;
     struct read_barrier barrier;
     size_t proposed_count;
+    struct whole_part parts[WHOLE_BATCH_MAX];
+    unsigned part_count;
     /* For SABOTAGE_IN_FLIGHT. */
     struct ingest_list own_list;
 };
@@ -69,8 +71,21 @@ static struct status yield(void *context)
     return site_read(submission->site, &submission->barrier, on_resumed);
 }
 
+static void count_open_arrivals(struct whole *whole, const struct whole_part *parts, unsigned count,
+                                bool opens)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (part_has_arrival(parts[i])) {
+            unsigned *open_count = &whole->messages[parts[i].mid - 1].open_arrival_count;
+            *open_count = opens ? *open_count + 1 : *open_count - 1;
+        }
+    }
+}
+
 static void submission_destroy(struct submission *submission)
 {
+    count_open_arrivals(submission->feed->world->whole, submission->parts, submission->part_count,
+                        false);
     arena_release(&submission->arena);
     free(submission);
 }
@@ -99,6 +114,7 @@ static void on_done(void *context, struct status status, size_t accepted)
     }
     world_say(feed->world, "feed %u: %zu of %u records were new", feed->number, accepted,
               feed->count);
+    count_open_arrivals(whole, feed->batch, feed->count, false);
     whole->counts[WHOLE_RECORDS] += feed->count;
     feed->count = 0;
 }
@@ -122,7 +138,9 @@ static void submit(struct feed *feed)
     }
     for (unsigned i = 0; i < feed->count; i++) {
         records[i] = mail_record(world->whole, feed->batch[i], &submission->arena);
+        submission->parts[submission->part_count++] = feed->batch[i];
     }
+    count_open_arrivals(world->whole, feed->batch, feed->count, true);
     submission->feed = feed;
     submission->asked = feed->asked;
     submission->site = site;
@@ -228,6 +246,23 @@ void feed_poke(struct world *world)
         fill_batch(feed, 1);
     }
     look(feed);
+}
+
+void feed_bring_again(struct world *world, uint64_t mid)
+{
+    struct whole *whole = world->whole;
+    for (unsigned i = 0; i < WHOLE_FEEDS && whole->part_count < WHOLE_RECORDS_MAX; i++) {
+        struct feed *feed = &whole->feeds[i];
+        if (feed->count == 0) {
+            const enum part_kind kind = whole_chance(world, 50) ? PART_END : PART_RESULT;
+            feed->batch[feed->count++] = (struct whole_part){mid, kind};
+            whole->messages[mid - 1].part_count++;
+            whole->part_count++;
+            fill_batch(feed, whole_draw(world, 1, WHOLE_BATCH_MAX));
+            look(feed);
+            return;
+        }
+    }
 }
 
 bool feed_idle(const struct world *world)

@@ -42,6 +42,8 @@ static void add_part(struct whole *whole, uint64_t mid, unsigned kind)
 {
     whole->backlog[whole->backlog_count++] = (struct whole_part){mid, (enum part_kind)kind};
     whole->messages[mid - 1].part_count++;
+    whole->messages[mid - 1].open_arrival_count +=
+        part_has_arrival(whole->backlog[whole->backlog_count - 1]);
     whole->part_count++;
 }
 
@@ -259,17 +261,8 @@ static const char *find_fault(const struct whole *whole, const struct whole_mess
                : "a recipient's result";
 }
 
-/* Whether counts see the message: its current record has the keys of its arrival and its result. */
-static bool is_counted(struct store *store, struct arena *arena, const struct record_view *view,
-                       const struct whole_message *message)
+static bool is_found(struct store *store, struct arena *arena, struct record_query query)
 {
-    struct record_query query = {
-        .keys = {{RECORD_KEY_MID, view->id},
-                 {RECORD_KEY_SENDER, slice_of(SENDER)},
-                 {RECORD_KEY_DISPOSITION, slice_of(disposition_of(message))}},
-        .key_count = 3,
-        .newest_only = true,
-    };
     struct codec_list found;
     do {
         if (failed(store_find(store, arena, &query, 1, &found, &query.before_sequence))) {
@@ -277,6 +270,20 @@ static bool is_counted(struct store *store, struct arena *arena, const struct re
         }
     } while (found.count == 0 && query.before_sequence != 0);
     return found.count == 1;
+}
+
+/* Whether counts see the message: its current record has the keys of its arrival and its result. */
+static bool is_counted(struct store *store, struct arena *arena, const struct record_view *view,
+                       const struct whole_message *message)
+{
+    const struct record_query query = {
+        .keys = {{RECORD_KEY_MID, view->id},
+                 {RECORD_KEY_SENDER, slice_of(SENDER)},
+                 {RECORD_KEY_DISPOSITION, slice_of(disposition_of(message))}},
+        .key_count = 3,
+        .newest_only = true,
+    };
+    return is_found(store, arena, query);
 }
 
 /* What readers see, what the cloud got last, and what counts see. */
@@ -335,22 +342,52 @@ static bool is_threat(const struct record_view *view, struct arena *arena)
     return false;
 }
 
+struct codec_list mail_revisions(const struct world *world, struct store *store, uint64_t mid,
+                                 struct arena *arena)
+{
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {
+        .kind = mail_kind(world->whole, mid),
+        .serial = slice_of(SERIAL),
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct codec_list revisions;
+    if (failed(store_story(store, arena, &query, STORY_REVISIONS_MAX, &revisions))) {
+        abort();
+    }
+    return revisions;
+}
+
+/* Later lines may be stored, but neither their bodies nor their keys know the arrival. */
+static void check_deleted(struct world *world, struct store *store, uint64_t mid,
+                          const struct codec_list *revisions, struct arena *arena)
+{
+    const struct record_view *views = revisions->items;
+    bool is_back = false;
+    for (size_t i = 0; i < revisions->count; i++) {
+        const struct record_query query = {
+            .keys = {{RECORD_KEY_MID, views[i].id}, {RECORD_KEY_SENDER, slice_of(SENDER)}},
+            .key_count = 2};
+        struct message_record record;
+        if (failed(
+                codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, arena, &record))) {
+            abort();
+        }
+        is_back = is_back || record.sender.size > 0 || is_found(store, arena, query);
+    }
+    if (is_back) {
+        check_fail(world, VERDICT_RULE, "stale read: message %llu is back after its deletion",
+                   (unsigned long long)mid);
+    }
+}
+
 /* Returns how many of the message's revisions the cloud has. The counts are added to. */
 static size_t check_message(struct world *world, struct store *store, uint64_t mid,
                             uint64_t *stored_count, uint64_t *passed_over_count)
 {
     const struct whole_message *message = &world->whole->messages[mid - 1];
     unsigned long long shown = mid;
-    char id[RECORD_ID_SIZE];
-    const struct story_query query = {
-        .kind = mail_kind(world->whole, mid),
-        .serial = slice_of(SERIAL),
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
     struct arena arena = {0};
-    struct codec_list revisions;
-    if (failed(store_story(store, &arena, &query, STORY_REVISIONS_MAX, &revisions))) {
-        abort();
-    }
+    const struct codec_list revisions = mail_revisions(world, store, mid, &arena);
     const struct record_view *views = revisions.items;
     size_t in_cloud_count = 0;
     for (size_t i = 0; i < revisions.count; i++) {
@@ -370,7 +407,9 @@ static size_t check_message(struct world *world, struct store *store, uint64_t m
         check_fail(world, VERDICT_RULE, "record %llu is in the store %zu times", shown,
                    revisions.count);
     }
-    if (message->acknowledged_count > 0 && revisions.count == 0) {
+    if (message->is_deleted) {
+        check_deleted(world, store, mid, &revisions, &arena);
+    } else if (message->acknowledged_count > 0 && revisions.count == 0) {
         check_fail(world, VERDICT_LOST, "record %llu was taken and is not in the store", shown);
     } else if (message->is_in_parts && message->acknowledged_count == message->part_count) {
         check_merged(world, store, mid, &revisions, &arena);
@@ -411,7 +450,8 @@ void mail_check_end(struct world *world, struct store *store)
     if (stored_count != export.retained) {
         check_fail(world, VERDICT_LOST, "a record that nobody submitted");
     }
-    if (in_cloud_count != world->whole->counts[WHOLE_SIGHTINGS]) {
+    /* The cloud keeps what was deleted here. */
+    if (!world->options.deletes && in_cloud_count != world->whole->counts[WHOLE_SIGHTINGS]) {
         check_fail(world, VERDICT_RULE, "the cloud has %zu records, the store only %zu of them",
                    world->whole->counts[WHOLE_SIGHTINGS], in_cloud_count);
     }

@@ -59,7 +59,7 @@ void whole_run_event(void *payload)
 /* Every fourth cluster is one of release 0.1.0, whose members name no level. */
 uint64_t whole_level(const struct world *world)
 {
-    return world->options.cases || world->seed % 4 != 0 ? STORE_LEVEL : 0;
+    return world->options.cases || world->options.deletes || world->seed % 4 != 0 ? STORE_LEVEL : 0;
 }
 
 static void on_changed(struct raft_change *request, int status)
@@ -154,6 +154,10 @@ void whole_start(struct world *world)
     tick(world, 0);
     operator_start(world);
     feed_start(world);
+    if (world->options.deletes) {
+        deletion_start(world);
+        alert_start(world);
+    }
     if (world->options.cases) {
         start_cases(world);
     } else {

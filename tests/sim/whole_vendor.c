@@ -142,7 +142,8 @@ static const char *import_one(struct world *world, const json_t *entity, const c
     }
     uint64_t body = hash_of(text);
     free(text);
-    if (sighting->key != 0 && sighting->body != body) {
+    /* A line that comes again after its message was deleted has the old id, and less in its body. */
+    if (sighting->key != 0 && sighting->body != body && !world->options.deletes) {
         check_fail(world, VERDICT_RULE, "two bodies: %s came with another body", external_id);
     }
     if (hash_of(external_id) % REJECT_ONE_OF == 0) {
@@ -235,8 +236,8 @@ void vendor_serve(struct world *world, struct errand *errand)
     } else if (strncmp(errand->path, "/ctia/bundle/import", 19) == 0) {
         serve_import(world, errand);
         fail_after(world, errand);
-    } else if (casebook_serve(world, errand) || response_serve(world, errand) ||
-               device_serve(world, errand)) {
+    } else if ((world->options.cases && casebook_serve(world, errand)) ||
+               response_serve(world, errand) || device_serve(world, errand)) {
         fail_after(world, errand);
     } else {
         vendor_reply(errand, 404, NULL);

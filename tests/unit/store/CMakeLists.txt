@@ -12,6 +12,7 @@ target_compile_definitions(registration_test PRIVATE
 add_unit_test(store recovery_test run ci NEEDS store_fixture)
 add_unit_test(store store_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store records_test run ci NEEDS store_fixture PkgConfig::LMDB)
+add_unit_test(store precondition_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store search_test run all COST 60 NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store selection_test run all COST 90 NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store search_keys_test run ci NEEDS store_fixture)
