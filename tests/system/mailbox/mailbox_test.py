@@ -5,6 +5,8 @@ SPDX-License-Identifier: Apache-2.0
 import email.utils
 import json
 import os
+import pathlib
+import signal
 import socket
 import ssl
 import time
@@ -125,6 +127,25 @@ def test_a_report_joins_the_case_of_its_campaign(cluster: Cluster, box: Dovecot)
     box.deliver(report("u3", original("pay", 3)))
     collect(cluster)
     check_equal("another delivery", [(one["case_id"], one["reports"]["count"]) for one in alerts(cluster)], [(1, 3)])
+
+
+def test_a_case_overtakes_a_report(cluster: Cluster, box: Dovecot) -> None:
+    """The check begins before the case is stored, and gets the report afterwards."""
+    def is_connected() -> bool:
+        cluster.call("mailbox.collect")
+        return f":{box.port:04X} 01 " in pathlib.Path("/proc/net/tcp").read_text(encoding="ascii")
+
+    collect(cluster)
+    box.process.send_signal(signal.SIGSTOP)
+    try:
+        wait_for("a check waits for the mail server", is_connected)
+        cluster.nodes[0].muster("case", "contain", "sender:it@pay.example", "--reason", "Phishing", "--yes")
+        box.deliver(report("u1", original("pay", 1)))
+    finally:
+        box.process.send_signal(signal.SIGCONT)
+    check_equal("no alert is open", sentences(cluster), [])
+    contains(cluster.nodes[0].muster("case", "show", "1"), "Reported by 1 person")
+    check_equal("the report has left the inbox", box.counts(), [0, 1, 0])
 
 
 def test_false_links_swallow_no_other_campaign(cluster: Cluster, box: Dovecot) -> None:
