@@ -139,7 +139,7 @@ def test_a_case_overtakes_a_report(cluster: Cluster, box: Dovecot) -> None:
     box.process.send_signal(signal.SIGSTOP)
     try:
         wait_for("a check waits for the mail server", is_connected)
-        cluster.nodes[0].muster("case", "contain", "sender:it@pay.example", "--reason", "Phishing", "--yes")
+        cluster.call("case.contain", {"search": {"key": "sender", "value": "it@pay.example"}})
         box.deliver(report("u1", original("pay", 1)))
     finally:
         box.process.send_signal(signal.SIGCONT)
