@@ -83,7 +83,7 @@ static struct command command_of(const struct analyst *analyst, struct store *st
                                     .body.case_drop = {request, at->id, one}};
         }
         return (struct command){.type = COMMAND_CASE_ADD,
-                                .body.case_add = {request, at->id, one, {0}}};
+                                .body.case_add = {request, at->id, one, {0}, 0}};
     case DEED_NOTE:
         return (struct command){.type = COMMAND_CASE_NOTE,
                                 .body.case_note = note_of(analyst, store)};

@@ -69,7 +69,7 @@ static void add(struct world *world, uint64_t id, const char *letters)
 {
     CHECK_U64(
         world_apply(world, (struct command){.type = COMMAND_CASE_ADD,
-                                            .body.case_add = {{0}, id, domains(letters), {0}}}),
+                                            .body.case_add = {{0}, id, domains(letters), {0}, 0}}),
         REFUSAL_NONE);
 }
 

@@ -101,7 +101,7 @@ static void test_people(void **state)
 
     CHECK_U64(fixture_apply(&fixture,
                             (struct command){.type = COMMAND_CASE_ADD,
-                                             .body.case_add = {{0}, id, domains("b c d"), {0}}}),
+                                             .body.case_add = {{0}, id, domains("b c d"), {0}, 0}}),
               REFUSAL_NONE);
     CHECK_U64(fixture.outcome.value, 2);
     CHECK_U64(
@@ -164,7 +164,7 @@ static void test_edits(void **state)
     edit.body.case_edit.title = (struct slice){0};
     CHECK_U64(
         fixture_apply(&fixture, (struct command){.type = COMMAND_CASE_ADD,
-                                                 .body.case_add = {{0}, id, domains("b"), {0}}}),
+                                                 .body.case_add = {{0}, id, domains("b"), {0}, 0}}),
         REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, edit), REFUSAL_NONE);
     CHECK_SLICE(view_of(&fixture, id).title, slice_of("Better"));
@@ -225,7 +225,7 @@ static void test_limits(void **state)
     open_cases(&fixture);
     uint64_t id = open_case(&fixture, "First", "");
     struct command add = {.type = COMMAND_CASE_ADD,
-                          .body.case_add = {{0}, id, {many, STORE_CASE_CHANGE_MAX}, {0}}};
+                          .body.case_add = {{0}, id, {many, STORE_CASE_CHANGE_MAX}, {0}, 0}};
     for (size_t round = 0; round <= STORE_CASE_OBSERVABLES_MAX / STORE_CASE_CHANGE_MAX; round++) {
         for (size_t i = 0; i < STORE_CASE_CHANGE_MAX; i++) {
             (void)snprintf(values[i], sizeof values[i], "%zu.%zu", round, i);
@@ -333,11 +333,12 @@ static void test_merge(void **state)
                       REFUSAL_NONE);
         }
         if (rows[i].added[0] != '\0') {
-            CHECK_U64(fixture_apply(&fixture,
-                                    (struct command){
-                                        .type = COMMAND_CASE_ADD,
-                                        .body.case_add = {{0}, id, domains(rows[i].added), {0}}}),
-                      REFUSAL_NONE);
+            CHECK_U64(
+                fixture_apply(
+                    &fixture,
+                    (struct command){.type = COMMAND_CASE_ADD,
+                                     .body.case_add = {{0}, id, domains(rows[i].added), {0}, 0}}),
+                REFUSAL_NONE);
         }
         see(&fixture, id, "First", rows[i].cloud);
         struct case_view view = view_of(&fixture, id);
@@ -388,7 +389,7 @@ static void edit_head(struct fixture *fixture, uint64_t id, const char *title, u
 static void change(struct fixture *fixture, uint64_t id, const char *letters, bool adds)
 {
     const struct command add = {.type = COMMAND_CASE_ADD,
-                                .body.case_add = {{0}, id, domains(letters), {0}}};
+                                .body.case_add = {{0}, id, domains(letters), {0}, 0}};
     const struct command drop = {.type = COMMAND_CASE_DROP,
                                  .body.case_drop = {{0}, id, domains(letters)}};
     CHECK_U64(fixture_apply(fixture, adds ? add : drop), REFUSAL_NONE);
@@ -512,7 +513,7 @@ static void test_settle(void **state)
                              .body.case_settle = {id, view_of(&fixture, id).revision,
                                                   CASE_FAULT_REFUSED, .error = slice_of("no")}};
     const struct command add = {.type = COMMAND_CASE_ADD,
-                                .body.case_add = {{0}, id, domains("b"), {0}}};
+                                .body.case_add = {{0}, id, domains("b"), {0}, 0}};
     CHECK_U64(fixture_apply(&fixture, settle), REFUSAL_NONE);
     CHECK(!is_due(&fixture, id));
     CHECK_U64(fixture_apply(&fixture, add), REFUSAL_NONE);

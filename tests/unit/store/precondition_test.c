@@ -7,7 +7,7 @@
  */
 #include "precondition.h"
 
-#include "store/alerts.h"
+#include "base/text.h"
 #include "store/gaps.h"
 #include "store_fixture.h"
 #include "store_state.h"
@@ -194,9 +194,21 @@ static void report_gap(struct fixture *fixture, char run)
                                        .gaps = {&span, 1}}));
 }
 
+/* A small letter is an import that reports the gap, and its capital undoes that import. */
+static void play(struct fixture *fixture, char step)
+{
+    const char run = byte_lower(step);
+    const struct command undo =
+        COMMAND(RECORDS_UNDO, .records_undo = {.run = {&run, 1}, .is_last = true});
+    if (step == run) {
+        report_gap(fixture, run);
+    } else {
+        apply(fixture, undo);
+    }
+}
+
 static void test_shared_gap(void **state)
 {
-    /* A small letter imports, and its capital undoes that. */
     static const struct {
         const char *script;
         uint64_t level;
@@ -224,14 +236,7 @@ static void test_shared_gap(void **state)
         apply(&fixture, (struct command)COMMAND(INDEX_CONVERT, .index_convert = {1, 1}));
         apply(&fixture, (struct command)COMMAND(INDEX_REKEY, .index_rekey = {.steps = 1}));
         for (const char *step = rows[i].script; *step != '\0'; step++) {
-            const char run = (char)(*step | 0x20);
-            if (*step == run) {
-                report_gap(&fixture, run);
-            } else {
-                apply(&fixture,
-                      (struct command)COMMAND(RECORDS_UNDO,
-                                              .records_undo = {.run = {&run, 1}, .is_last = true}));
-            }
+            play(&fixture, *step);
         }
         CHECK_OK(store_gaps(fixture.store, &fixture.arena, &gaps));
         CHECK_U64(gaps.count, rows[i].gap_count);

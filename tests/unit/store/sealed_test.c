@@ -426,7 +426,8 @@ static void live_cluster(struct life *life)
     STEP(life, OPERATOR_PASSWORD, .operator_password = {slice_of("eve"), check_of(3)});
     STEP(life, OPERATOR_ROLE, .operator_role = {slice_of("eve"), ROLE_OPERATOR});
     STEP(life, OPERATOR_REMOVE, .operator_remove = {slice_of("eve")});
-    STEP(life, OPERATOR_PUT, .operator_put = {slice_of("bob"), ROLE_ADMIN, check_of(2), 9000});
+    STEP(life, OPERATOR_PUT,
+         .operator_put = {slice_of("bob"), ROLE_ADMIN, check_of(2), 9000, false});
 }
 
 static void put_credential(struct life *life, const char *name, uint64_t generation)
@@ -447,7 +448,7 @@ static void live_credentials(struct life *life)
     put_credential(life, "third", 1);
     STEP(life, CREDENTIAL_VERIFIED,
          .credential_verified = {.name = slice_of("first"), .generation = 2, .valid = true});
-    STEP(life, CREDENTIAL_SELECT, .credential_select = {slice_of("second")});
+    STEP(life, CREDENTIAL_SELECT, .credential_select = {slice_of("second"), 0});
     STEP(life, CREDENTIAL_REMOVE, .credential_remove = {slice_of("third")});
 }
 
@@ -575,7 +576,7 @@ static void live_actions(struct life *life)
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});
     STEP(life, INDEX_PURGE, .index_purge = {1000});
-    STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT, 0});
+    STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT, 0, 0});
     STEP(life, CLUSTER_RESUME, .cluster_resume = {0});
     const struct slice public_key = slice_of("0123456789abcdef0123456789abcdef");
     STEP(life, RECOVERY_KEY_REPLACE, .recovery_key_replace = {slice_of("0000000a"), public_key});
@@ -651,7 +652,7 @@ static void live_outside(struct life *life)
     STEP(life, ENTRY_SEE, .entry_see = {slice_of("esa1"), 1, {.sight = SIGHT_UNKNOWN}});
     STEP(life, ENTRY_NOTE, .entry_note = {slice_of("esa1"), 1, {.is_tried = true}});
     STEP(life, ENTRY_REVIEW, .entry_review = {slice_of("esa1"), 1, {.is_serial_seen = true}});
-    STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why")});
+    STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why"), 0});
     STEP(life, ENTRY_REMOVE, .entry_remove = {slice_of("esa2")});
     STEP(life, DIRECTORY_ENABLE,
          .directory_enable = {{.urls = slice_of("ldaps://dc.example"),
@@ -729,7 +730,7 @@ static void live_cases(struct life *life)
     STEP(life, CASE_NEW,
          .case_new = {
              slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true, {0}});
-    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one, slice_of("wave")});
+    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one, slice_of("wave"), 0});
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});

@@ -104,7 +104,7 @@ static const struct command before_registered[] = {
          {TEXT("second"), 1, false, {0}, TEXT("refused"), .organisation = {0}}},
     {.type = COMMAND_CREDENTIAL_SELECT, .body.credential_select.name = TEXT("second")},
     {.type = COMMAND_OPERATOR_PUT,
-     .body.operator_put = {TEXT("eve"), ROLE_OPERATOR, TEXT(HASH), 9000}},
+     .body.operator_put = {TEXT("eve"), ROLE_OPERATOR, TEXT(HASH), 9000, false}},
     {.type = COMMAND_EXPORT_PAUSE, .body.export_pause = {true, TEXT("maintenance")}},
     {.type = COMMAND_CLOUD_PAUSE, .body.cloud_pause = {8000, .reason = TEXT("429")}},
     {.type = COMMAND_REGISTRATION_ENABLE, .body.registration_enable.region = TEXT("EUROPE")},

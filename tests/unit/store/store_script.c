@@ -200,7 +200,7 @@ static struct command case_command(struct script *script)
                                                   .observables = list,
                                                   .current = script_random(script, 2) == 0}};
     case 2:
-        return (struct command){.type = COMMAND_CASE_ADD, .body.case_add = {{0}, id, list, {0}}};
+        return (struct command){.type = COMMAND_CASE_ADD, .body.case_add = {{0}, id, list, {0}, 0}};
     case 3: return (struct command){.type = COMMAND_CASE_DROP, .body.case_drop = {{0}, id, list}};
     case 4:
         return (struct command){.type = COMMAND_CASE_NOTE,
