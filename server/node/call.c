@@ -24,8 +24,9 @@
 #include "protocol/rpc_failure.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
-#define KEY_REPEATS_MAX                                                                            \
-    10 /* One a tick. The leader takes a new key into use within a tick or two. */
+
+/* One a tick. The leader takes a new key into use within a tick or two. */
+#define KEY_REPEATS_MAX 10
 
 static void call_destroy(struct call *call)
 {
