@@ -6,6 +6,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "precondition.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
@@ -61,6 +62,21 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     search_index_add(txn, sequence);
     inventory_follow(txn, sequence);
     return true;
+}
+
+enum refusal precondition_records_put(struct apply *apply, const struct records_put *put)
+{
+    const struct record_source *sources = put->sources.items;
+    for (size_t i = 0; i < put->sources.count; i++) {
+        const struct record_put source = {.kind = sources[i].kind,
+                                          .serial = sources[i].serial,
+                                          .id = sources[i].id,
+                                          .revision = sources[i].revision};
+        if (!record_is_known(apply->txn, &source)) {
+            return REFUSAL_OVERTAKEN;
+        }
+    }
+    return REFUSAL_NONE;
 }
 
 enum refusal apply_records_put(struct apply *apply, const struct records_put *put)
