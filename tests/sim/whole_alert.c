@@ -94,7 +94,8 @@ static void wake(void *context, uint64_t argument)
     if (world->whole->healed) {
         return;
     }
-    if (site != NULL) {
+    /* Before cluster_init there is no mailbox, and no line for `audit_seen`. */
+    if (site != NULL && store_audit_last(site->node->store) > 0) {
         act(site, &arena);
     }
     arena_release(&arena);
