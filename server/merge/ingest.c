@@ -213,7 +213,8 @@ static void start_next_round(struct ingest *ingest)
     const bool has_passed_scans =
         is_compared && ingest->round.count == 0 && copy_scans_is_done(&ingest->scans);
     if (!failed(status) && has_passed_scans) {
-        status = hand_over_step(&ingest->hand_over, ingest->request.store, &ingest->round);
+        status = hand_over_step(&ingest->hand_over, ingest->request.store,
+                                &ingest->request.list->awaited, &ingest->round);
     }
     const bool is_done =
         has_passed_scans && ingest->round.count == 0 && hand_over_is_done(&ingest->hand_over);
