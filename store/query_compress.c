@@ -35,10 +35,10 @@ static bool is_full(const struct work *work)
 
 static void close_block(struct work *work, struct open_block *block)
 {
-    struct compressed_block *blocks = work->blocks->items;
+    struct slice *blocks = work->blocks->items;
     if (block->records.count > 0 && !is_full(work)) {
-        txn_fail(work->txn, record_block_encode(&block->records, work->txn->arena,
-                                                &blocks[work->blocks->count++].frame));
+        txn_fail(work->txn, record_block_write(&block->records, work->txn->arena,
+                                               &blocks[work->blocks->count++]));
         work->size += block->size;
     }
     block->records.count = 0;
@@ -93,20 +93,48 @@ static void add_spans(struct work *work, struct compress_position *position, uin
     }
 }
 
-struct status store_compress_work(struct store *store, struct arena *arena,
-                                  struct compress_position *position, struct records_compress *out)
+struct status store_compress_choose(struct store *store, struct arena *arena,
+                                    struct compress_position *position, struct codec_list *out)
 {
     struct txn txn;
-    struct work work = {.txn = &txn, .blocks = &out->blocks};
-    *out = (struct records_compress){0};
+    struct work work = {.txn = &txn, .blocks = out};
+    *out = (struct codec_list){0};
     reader_begin(&txn, store, arena);
     const uint64_t last = search_final_last(&txn);
     if (last != position->idle_at &&
-        page_begin(&txn, STORE_COMPRESS_BLOCKS_MAX, sizeof(struct compressed_block), work.blocks)) {
+        page_begin(&txn, STORE_COMPRESS_BLOCKS_MAX, sizeof(struct slice), work.blocks)) {
         add_spans(&work, position, last);
-        if (out->blocks.count == 0 && !failed(txn.status)) {
+        if (out->count == 0 && !failed(txn.status)) {
             position->idle_at = last;
         }
     }
     return reader_end(&txn, store, true, "records");
+}
+
+struct status store_compress_blocks(struct codec_list chosen, struct arena *arena,
+                                    struct records_compress *out)
+{
+    const struct slice *plain = chosen.items;
+    struct compressed_block *blocks = arena_try_alloc(arena, chosen.count, sizeof *blocks);
+    *out = (struct records_compress){0};
+    if (blocks == NULL) {
+        return fail(STATUS_NO_MEMORY, "compress records");
+    }
+    for (size_t i = 0; i < chosen.count; i++) {
+        const struct status status = record_block_compress(plain[i], arena, &blocks[i].frame);
+        if (failed(status)) {
+            return status;
+        }
+    }
+    out->blocks = (struct codec_list){.items = blocks, .count = chosen.count};
+    return OK;
+}
+
+struct status store_compress_work(struct store *store, struct arena *arena,
+                                  struct compress_position *position, struct records_compress *out)
+{
+    struct codec_list chosen;
+    *out = (struct records_compress){0};
+    const struct status status = store_compress_choose(store, arena, position, &chosen);
+    return failed(status) ? status : store_compress_blocks(chosen, arena, out);
 }

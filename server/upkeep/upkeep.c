@@ -109,22 +109,42 @@ static struct status begin_compress(struct chore *chore, uint64_t now_ms)
 {
     struct upkeep *upkeep = chore->owner;
     const struct daemon *daemon = chore->daemon;
-    struct command command = {.type = COMMAND_RECORDS_COMPRESS};
     if (now_ms - daemon->started_at_ms < daemon->config.compress_after_s * 1000) {
         return OK;
     }
-    struct status status = compressor_next(&upkeep->compressor, daemon->store, &chore->arena,
-                                           &command.body.records_compress);
+    const struct status status =
+        compressor_choose(&upkeep->compressor, daemon->store, &chore->arena);
     if (status.code == STATUS_NOT_FOUND) {
         return OK;
     }
-    if (!failed(status)) {
-        status = chore_propose(chore, &command);
-    }
     if (failed(status)) {
         compressor_rewind(&upkeep->compressor);
+        return status;
     }
-    return status;
+    return chore_work(chore);
+}
+
+static struct status compress(struct chore *chore)
+{
+    struct upkeep *upkeep = chore->owner;
+    return compressor_work(&upkeep->compressor, &chore->arena);
+}
+
+static struct status propose_blocks(struct chore *chore, struct status status)
+{
+    const struct upkeep *upkeep = chore->owner;
+    const struct command command = {.type = COMMAND_RECORDS_COMPRESS,
+                                    .body.records_compress = upkeep->compressor.command};
+    return failed(status) ? status : chore_propose(chore, &command);
+}
+
+/* If the blocks were not proposed, their records are still plain, and the compressor has passed them. */
+static void release_blocks(struct chore *chore)
+{
+    struct upkeep *upkeep = chore->owner;
+    if (chore_is_idle(chore)) {
+        compressor_rewind(&upkeep->compressor);
+    }
 }
 
 /* ---- What follows ---- */
@@ -189,7 +209,15 @@ static const struct chore_row rows[UPKEEP_COUNT] = {
     [UPKEEP_LEVEL] = ROW("level", COMMAND_LEVEL_RAISE, REST_MS, begin_level, on_applied),
     [UPKEEP_CONVERT] = ROW("convert", COMMAND_INDEX_CONVERT, REST_MS, begin_convert, on_converted),
     [UPKEEP_REKEY] = ROW("rekey", COMMAND_INDEX_REKEY, 0, begin_rekey, on_rekeyed),
-    [UPKEEP_COMPRESS] = ROW("compress", COMMAND_RECORDS_COMPRESS, 0, begin_compress, on_compressed),
+    [UPKEEP_COMPRESS] = {.name = "compress",
+                         .needs_leader = true,
+                         .needs_command = COMMAND_RECORDS_COMPRESS,
+                         .retry_ms = REST_MS,
+                         .begin = begin_compress,
+                         .work = compress,
+                         .on_worked = propose_blocks,
+                         .release = release_blocks,
+                         .on_answer = on_compressed},
 };
 
 void upkeep_init(struct upkeep *upkeep, struct chore_runner *runner)

@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 #include <zstd.h>
 
 #include "base/alloc.h"
@@ -34,37 +35,40 @@ static ZSTD_CCtx *take_compressor(void)
     return context != NULL ? context : ZSTD_createCCtx();
 }
 
-static bool write_plain(const struct block_records *records, struct buffer *out)
+struct status record_block_write(const struct block_records *records, struct arena *arena,
+                                 struct slice *out)
 {
-    uint8_t header[HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE];
-    uint8_t *at = big_endian_put(header, records->sequences[0], 8);
+    assert(records->count > 0 && records->count <= BLOCK_RECORDS_MAX);
+    size_t size = HEADER_SIZE + records->count * PLACE_SIZE;
+    for (size_t i = 0; i < records->count; i++) {
+        size += records->stored[i].size;
+    }
+    uint8_t *at = arena_try_alloc(arena, size, 1);
+    if (at == NULL) {
+        return fail(STATUS_NO_MEMORY, "compress records");
+    }
+    *out = (struct slice){.data = at, .size = size};
+    at = big_endian_put(at, records->sequences[0], 8);
     at = big_endian_put(at, records->count, 1);
     for (size_t i = 0; i < records->count; i++) {
         at = big_endian_put(at, records->sequences[i] - records->sequences[0], 2);
         at = big_endian_put(at, records->stored[i].size, 4);
     }
-    bool done = buffer_try_reserve(out, BLOCK_SIZE_FULL) &&
-                buffer_try_append(out, header, (size_t)(at - header));
-    for (size_t i = 0; done && i < records->count; i++) {
-        const size_t flags_at = out->size;
-        done = buffer_try_append(out, records->stored[i].data, records->stored[i].size);
-        if (done) {
-            out->data[flags_at] = 0;
-        }
+    for (size_t i = 0; i < records->count; i++) {
+        memcpy(at, records->stored[i].data, records->stored[i].size);
+        /* The flags. */
+        at[0] = 0;
+        at += records->stored[i].size;
     }
-    return done;
+    return OK;
 }
 
-struct status record_block_encode(const struct block_records *records, struct arena *arena,
-                                  struct slice *out)
+struct status record_block_compress(struct slice plain, struct arena *arena, struct slice *out)
 {
-    struct buffer plain = {0};
     struct buffer frame = {0};
-    assert(records->count > 0 && records->count <= BLOCK_RECORDS_MAX);
     *out = (struct slice){0};
     ZSTD_CCtx *context = take_compressor();
-    if (context != NULL && write_plain(records, &plain) &&
-        buffer_try_reserve(&frame, ZSTD_compressBound(plain.size))) {
+    if (context != NULL && buffer_try_reserve(&frame, ZSTD_compressBound(plain.size))) {
         /* With that much room, it fails only for want of memory. */
         frame.size = ZSTD_compressCCtx(context, frame.data, frame.capacity, plain.data, plain.size,
                                        COMPRESSION_LEVEL);
@@ -73,9 +77,22 @@ struct status record_block_encode(const struct block_records *records, struct ar
         }
     }
     (void)ZSTD_freeCCtx(atomic_exchange(&spare_compressor, context));
-    buffer_release(&plain);
     buffer_release(&frame);
     return out->data != NULL ? OK : fail(STATUS_NO_MEMORY, "compress records");
+}
+
+struct status record_block_encode(const struct block_records *records, struct arena *arena,
+                                  struct slice *out)
+{
+    struct arena scratch = {0};
+    struct slice plain = {0};
+    *out = (struct slice){0};
+    struct status status = record_block_write(records, &scratch, &plain);
+    if (!failed(status)) {
+        status = record_block_compress(plain, arena, out);
+    }
+    arena_release(&scratch);
+    return status;
 }
 
 static bool is_record(struct slice stored)

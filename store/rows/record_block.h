@@ -54,7 +54,15 @@ struct record_block {
     uint8_t bytes[];
 };
 
-/* The frame of at least one record, in the arena. STATUS_NO_MEMORY. */
+/* What the frame of at least one record holds, in the arena. STATUS_NO_MEMORY. */
+MUST_USE struct status record_block_write(const struct block_records *records, struct arena *arena,
+                                          struct slice *out);
+
+/* The frame for those bytes, in the arena. On any thread. STATUS_NO_MEMORY. */
+MUST_USE struct status record_block_compress(struct slice plain, struct arena *arena,
+                                             struct slice *out);
+
+/* Both steps in one. */
 MUST_USE struct status record_block_encode(const struct block_records *records, struct arena *arena,
                                            struct slice *out);
 

@@ -39,8 +39,18 @@ struct compress_position {
     uint64_t idle_at;
 };
 
-/* Make the next command, in the arena, from all that was applied: for the thread that applies. It has
- * no blocks if there is nothing to do. Apply it before asking again. */
+/* Copy the records of the next command into the arena, from all that was applied: for the thread that
+ * applies. `*out` gets a struct slice for each block, and none if there is nothing to do. Apply their
+ * command before asking again. */
+MUST_USE struct status store_compress_choose(struct store *store, struct arena *arena,
+                                             struct compress_position *position,
+                                             struct codec_list *out);
+
+/* Make the command for the chosen blocks, in the arena. On any thread. STATUS_NO_MEMORY. */
+MUST_USE struct status store_compress_blocks(struct codec_list chosen, struct arena *arena,
+                                             struct records_compress *out);
+
+/* Both steps in one. */
 MUST_USE struct status store_compress_work(struct store *store, struct arena *arena,
                                            struct compress_position *position,
                                            struct records_compress *out);
