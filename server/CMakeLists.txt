@@ -149,6 +149,7 @@ add_room(server
         repair/succession.c
         merge/awaited_filter.c
         merge/copy_scans.c
+        merge/draft_queue.c
         merge/file_sweep.c
         merge/file_verdicts.c
         merge/file_withdrawal.c

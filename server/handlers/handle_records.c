@@ -1,5 +1,6 @@
 /*
- * Handler of records.submit. It connects a call to merge/ingest.h, which does the work.
+ * Handler of records.submit. It connects a call to merge/ingest.h, which does the work. A large
+ * submission first waits for a worker thread (merge/draft_queue.h).
  *
  * If intake finds records too old for a limit, the others are stored without them, and then one command notes the
  * refusals. That needs `skips_too_old`, and is tried once. Otherwise the call fails; a feed then submits the records
@@ -7,7 +8,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
+
 #include "base/clock.h"
+#include "catalogue/cluster.h"
 #include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "handlers.h"
@@ -29,6 +33,10 @@ _Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full reques
 struct submission {
     /* First: the call's state is taken as either. */
     struct ingest ingest;
+    /* While the call waits in the queue; the drafts stay until ingest is done. */
+    struct draft_ticket ticket;
+    uv_work_t work;
+    struct record_drafts drafts;
     bool is_at_limit;
     /* Until the first proposal: records that are too old may be left out. */
     bool may_skip;
@@ -238,6 +246,7 @@ static void reply(void *context, struct status status, size_t accepted)
     struct call *call = context;
     struct submission *submission = call->state;
     const struct ingest *ingest = &submission->ingest;
+    record_drafts_release(&submission->drafts);
     if (failed(status)) {
         call_fail(call, status);
         return;
@@ -300,9 +309,119 @@ static struct status reply_with_deletions(struct call *call)
     return failed(status) ? status : call_reply(call, &result);
 }
 
-struct status handle_records_submit(struct call *call, const struct rpc_submit *in)
+/* ---- Beginning ---- */
+
+static struct status start_ingest(struct call *call)
 {
     static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = reply};
+    const struct rpc_submit *in = call->in;
+    struct submission *submission = call->state;
+    struct daemon *daemon = call->daemon;
+    struct status status = in->inexact_times
+                               ? second_copy_align(daemon->store, daemon->ingests->in_flight,
+                                                   &call->arena, in->records, &submission->drafts)
+                               : OK;
+    if (failed(status)) {
+        return call_fail_unchanged(call, status);
+    }
+    struct ingest_request request = {
+        .store = daemon->store,
+        .list = daemon->ingests,
+        .feed = in->feed,
+        .records = in->records,
+        .shifts_zones = in->feed.size > 0,
+        .drafts = &submission->drafts,
+        .ops = &ops,
+        .context = call,
+    };
+    submission->may_skip = (in->skips_too_old || in->records.count == 1) &&
+                           store_takes(daemon->store, COMMAND_RECORDS_REFUSE);
+    status = ingest_start(&submission->ingest, &request);
+    if (!failed(submission->refusal)) {
+        return status;
+    }
+    /* Records keep their shifted times, so the second attempt does not count them. */
+    submission->result.shifted = submission->ingest.shifted_count;
+    request.records = submission->rest;
+    record_drafts_release(&submission->drafts);
+    return request.records.count > 0 ? ingest_start(&submission->ingest, &request)
+                                     : record_refusals(call);
+}
+
+/* The node may have changed while the call waited in the queue. */
+static struct status start_after_waiting(struct call *call)
+{
+    if (call->answered) {
+        return answered();
+    }
+    if (call->daemon->phase == DAEMON_CLOSING) {
+        return call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING()));
+    }
+    if (!daemon_leads(call->daemon)) {
+        return call_fail_unchanged(call, daemon_no_leader(call->daemon));
+    }
+    return start_ingest(call);
+}
+
+static void on_turn(void *context)
+{
+    struct call *call = context;
+    struct submission *submission = call->state;
+    const struct status status = start_after_waiting(call);
+    if (failed(status)) {
+        record_drafts_release(&submission->drafts);
+        call_fail(call, status);
+    }
+    call_release(call);
+}
+
+/* On a worker thread. */
+static void make_drafts(uv_work_t *work)
+{
+    const struct call *call = work->data;
+    const struct rpc_submit *in = call->in;
+    struct submission *submission = call->state;
+    record_drafts_make(&submission->drafts, in->records);
+}
+
+static void on_drafts_made(uv_work_t *work, int code)
+{
+    const struct call *call = work->data;
+    assert(code == 0);
+    draft_queue_on_made(&call->daemon->ingests->waiting);
+}
+
+static void queue_work(void *context)
+{
+    struct call *call = context;
+    struct submission *submission = call->state;
+    submission->work.data = call;
+    /* libuv refuses only a request without a function. */
+    const int error =
+        uv_queue_work(call->daemon->loop, &submission->work, make_drafts, on_drafts_made);
+    assert(error == 0);
+}
+
+static struct status wait_for_turn(struct call *call, size_t record_count)
+{
+    static const struct draft_ops ops = {.work = queue_work, .begin = on_turn};
+    struct submission *submission = call->state;
+    submission->ticket =
+        (struct draft_ticket){.record_count = record_count, .ops = &ops, .context = call};
+    struct status status = store_level(call->daemon->store, &submission->drafts.level);
+    if (failed(status)) {
+        return status;
+    }
+    status = draft_queue_add(&call->daemon->ingests->waiting, &submission->ticket);
+    if (failed(status)) {
+        return call_fail_unchanged(call, status);
+    }
+    call_hold(call);
+    return OK;
+}
+
+struct status handle_records_submit(struct call *call, const struct rpc_submit *in)
+{
     if (call->answered) {
         return OK;
     }
@@ -314,33 +433,9 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     for (size_t i = 0; call->caller.role != RPC_ROLE_ADMIN && i < in->records.count; i++) {
         ((struct message_record *)in->records.items)[i].actions = (union message_action_list){0};
     }
-    struct status status =
-        in->inexact_times ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight,
-                                              &call->arena, in->records)
-                          : OK;
-    if (failed(status)) {
-        return call_fail_unchanged(call, status);
+    call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
+    if (draft_queue_is_needed(&call->daemon->ingests->waiting, in->records.count)) {
+        return wait_for_turn(call, in->records.count);
     }
-    struct ingest_request request = {
-        .store = call->daemon->store,
-        .list = call->daemon->ingests,
-        .feed = in->feed,
-        .records = in->records,
-        .shifts_zones = in->feed.size > 0,
-        .ops = &ops,
-        .context = call,
-    };
-    struct submission *submission = arena_alloc(&call->arena, 1, sizeof *submission);
-    call->state = submission;
-    submission->may_skip = (in->skips_too_old || in->records.count == 1) &&
-                           store_takes(call->daemon->store, COMMAND_RECORDS_REFUSE);
-    status = ingest_start(&submission->ingest, &request);
-    if (!failed(submission->refusal)) {
-        return status;
-    }
-    /* Records keep their shifted times, so the second attempt does not count them. */
-    submission->result.shifted = submission->ingest.shifted_count;
-    request.records = submission->rest;
-    return request.records.count > 0 ? ingest_start(&submission->ingest, &request)
-                                     : record_refusals(call);
+    return start_ingest(call);
 }

@@ -27,7 +27,6 @@
 #include "base/state_machine.h"
 #include "consensus/consensus.h"
 #include "protocol/record_tls.h"
-#include "record_puts.h"
 #include "record_revision.h"
 
 /* Of one submission; ingest.h says what happens beyond it. */
@@ -104,6 +103,17 @@ static size_t count_additions(const struct ingest *ingest, enum ingest_state sta
     return count > ingest->round_applied ? count - ingest->round_applied : 0;
 }
 
+/* Of the rest of the round; NULL if it has none. The level may have risen since they were made. */
+static struct record_put *find_drafts(const struct ingest *ingest, enum ingest_state state)
+{
+    const struct record_drafts *drafts = ingest->request.drafts;
+    if (state != INGEST_STORING || drafts == NULL || drafts->puts == NULL ||
+        drafts->level != ingest->level) {
+        return NULL;
+    }
+    return drafts->puts + ingest->round_applied;
+}
+
 /* Propose as much of the rest of the round as one command takes, unless all of that is left out. */
 static struct status propose_batch(struct ingest *ingest, enum ingest_state state,
                                    bool *is_proposed)
@@ -127,6 +137,7 @@ static struct status propose_batch(struct ingest *ingest, enum ingest_state stat
         .shifted_count =
             request->shifts_zones && state == INGEST_STORING ? &ingest->shifted_count : NULL,
         .addition_count = count_additions(ingest, state),
+        .drafts = find_drafts(ingest, state),
     };
     become(ingest, state);
     arena_release(&ingest->arena);

@@ -90,7 +90,12 @@
  *   and all that "What else adds parts?" lists. If its message is gone, an addition is left out.
  *   Below PRECONDITION_LEVEL commands have no sources, so A+B is stored.
  *
- * Limits. All of this runs on the loop.
+ * What runs where?
+ *   A worker thread encodes the records of a large submission and derives their keys before ingest
+ *   begins (draft_queue.h). All else runs on the loop, where a command is looked up, admitted and
+ *   proposed in one turn. So the order of the batches in flight is that of the log.
+ *
+ * Limits.
  *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
  *     generations of copies. Usually one revision is read, for it includes the earlier ones.
  *   - One command reads 4 MiB of stored records and holds 3 MiB. A batch that needs more is split.
@@ -107,14 +112,17 @@
 #define SERVER_INGEST_H
 
 #include "copy_scans.h"
+#include "draft_queue.h"
 #include "hand_over.h"
-#include "record_lookup.h"
+#include "record_puts.h"
 #include "store/retention_view.h"
 
 /* What the submissions of one node share. Zero-initialised is empty. */
 struct ingest_list {
     /* Batches that are proposed and have no outcome yet, the oldest first. */
     struct record_batch *in_flight;
+    /* Calls that have not begun their ingest yet. */
+    struct draft_queue waiting;
     /* Optional: called for each batch that leaves the list, whether it was applied or not. */
     void (*on_batch_ended)(void *context, const struct record_batch *batch);
     void *context;
@@ -145,6 +153,8 @@ struct ingest_request {
     bool shifts_zones;
     /* The first so many records are additions. */
     size_t addition_count;
+    /* Optional: the drafts of the records. */
+    struct record_drafts *drafts;
     const struct ingest_ops *ops;
     void *context;
 };

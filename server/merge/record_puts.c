@@ -27,7 +27,7 @@ _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&
 _Static_assert(RECORD_BODY_SIZE_MAX + ROSTER_SIZE_MAX <= STORE_RECORD_SIZE_MAX,
                "a roster has room");
 
-/* The state of one record_puts_make(). */
+/* The state of one record_puts_make() or record_drafts_make(). */
 struct maker {
     const struct record_puts_options *options;
     struct record_lookup lookup;
@@ -132,7 +132,7 @@ static struct status make_put(struct maker *maker, const struct message_record *
     if (failed(status)) {
         return status;
     }
-    /* The buffer may still move; record_puts_make() sets `data` again at the end. */
+    /* The buffer may still move; place_bodies() sets `data` again at the end. */
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
     if (options->level >= STORE_LEVEL_PACKED_KEYS) {
@@ -140,6 +140,44 @@ static struct status make_put(struct maker *maker, const struct message_record *
     }
     index_record(merged, options->level, is_late, options->arena, &out->keys);
     return OK;
+}
+
+static void drop_draft(struct record_put *drafts, size_t index)
+{
+    if (drafts != NULL) {
+        drafts[index] = (struct record_put){0};
+    }
+}
+
+static bool has_draft(const struct record_puts_options *options, size_t index)
+{
+    return options->drafts != NULL && options->drafts[index].body.size > 0;
+}
+
+/* A draft that does not fit is dropped. */
+static struct status take_or_make_put(struct maker *maker, size_t index,
+                                      const struct message_record *record,
+                                      const struct lookup_result *found, struct record_put *out)
+{
+    const struct record_puts_options *options = maker->options;
+    if (has_draft(options, index) && found->merged == record) {
+        *out = options->drafts[index];
+        return OK;
+    }
+    drop_draft(options->drafts, index);
+    return make_put(maker, record, found, out);
+}
+
+/* The bodies that were written from `offset` on have their final place now. */
+static void place_bodies(const struct record_puts_options *options, size_t offset,
+                         struct record_put *puts, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (!has_draft(options, i)) {
+            puts[i].body.data = options->bodies->data + offset;
+            offset += puts[i].body.size;
+        }
+    }
 }
 
 /* An upper bound of the bytes that the put takes in a command. */
@@ -164,8 +202,15 @@ static struct status look_up(const struct record_puts_options *options,
         return status;
     }
     zone_shift_apply(record, shift_ms);
+    drop_draft(options->drafts, index);
     (*options->shifted_count)++;
     return record_lookup(lookup, index);
+}
+
+/* The leader decides this, whatever was submitted. */
+static void set_any_zone(struct message_record *record, uint64_t level)
+{
+    record->any_zone = record->supplement && level >= MESSAGE_ROUTE_LEVEL;
 }
 
 /* Look the record up if it needs that, and make its put. */
@@ -174,7 +219,7 @@ static struct status make_merged_put(struct maker *maker, size_t index,
 {
     const struct record_puts_options *options = maker->options;
     struct record_lookup *lookup = &maker->lookup;
-    record->any_zone = record->supplement && options->level >= MESSAGE_ROUTE_LEVEL;
+    set_any_zone(record, options->level);
     const bool is_merged = options->looks_up_all || record_needs_lookup(record);
     const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
     struct status status = is_merged || may_shift ? look_up(options, lookup, index, record) : OK;
@@ -184,13 +229,14 @@ static struct status make_merged_put(struct maker *maker, size_t index,
     struct lookup_result *found = &lookup->batch->found[index];
     if (!is_merged) {
         *found = (struct lookup_result){.put_revision = record->revision};
-        return make_put(maker, record, &(struct lookup_result){.merged = record}, out);
+        return take_or_make_put(maker, index, record, &(struct lookup_result){.merged = record},
+                                out);
     }
     if (index < options->addition_count && !found->has_parts) {
         *found = (struct lookup_result){.is_left_out = true};
         return OK;
     }
-    status = make_put(maker, record, found, out);
+    status = take_or_make_put(maker, index, record, found, out);
     if (!failed(status) && found->merged->revision > record->revision) {
         status = record_revision_of_late(&lookup->reader, record, &out->revision);
     }
@@ -218,7 +264,8 @@ static struct status make_puts(struct maker *maker, const struct record_batch *b
     *count = batch->count;
     for (size_t i = 0; i < batch->count; i++) {
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
-        struct status status = check_record(&batch->records[i], options->level);
+        struct status status =
+            has_draft(options, i) ? OK : check_record(&batch->records[i], options->level);
         if (!failed(status) && i < *count) {
             status = make_merged_put(maker, i, &records[i], &puts[i]);
             size += size_of(&puts[i]);
@@ -243,14 +290,15 @@ struct status record_puts_make(const struct record_puts_options *options,
                                struct codec_list *out)
 {
     struct record_put *puts = arena_alloc(options->arena, records->count, sizeof *puts);
-    size_t offset = options->bodies->size;
+    const size_t offset = options->bodies->size;
     *out = (struct codec_list){.items = puts};
     *batch = (struct record_batch){
         .records = records->items,
         .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
         .count = records->count,
     };
-    if (!buffer_try_reserve(options->bodies, records->count * USUAL_SIZE)) {
+    const size_t usual_count = options->drafts == NULL ? records->count : 1;
+    if (!buffer_try_reserve(options->bodies, usual_count * USUAL_SIZE)) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
     struct maker maker = {.options = options};
@@ -266,14 +314,12 @@ struct status record_puts_make(const struct record_puts_options *options,
         return status;
     }
     batch->count = count;
+    place_bodies(options, offset, puts, count);
     for (size_t i = 0; i < count; i++) {
-        if (batch->found[i].is_left_out) {
-            continue;
+        if (!batch->found[i].is_left_out) {
+            batch->size += size_of(&puts[i]);
+            puts[out->count++] = puts[i];
         }
-        puts[i].body.data = options->bodies->data + offset;
-        offset += puts[i].body.size;
-        batch->size += size_of(&puts[i]);
-        puts[out->count++] = puts[i];
     }
     return OK;
 }
@@ -285,4 +331,52 @@ struct codec_list record_puts_sources(const struct record_batch *batch, struct a
         sources[i] = batch->sources[i].identity;
     }
     return (struct codec_list){.items = sources, .count = batch->source_count};
+}
+
+/* ---- Drafts ---- */
+
+/* A part that continues or supplements a message is nearly always merged. */
+static bool is_worth_drafting(const struct message_record *record)
+{
+    return !record->supplement &&
+           (record->complete || record->started || !record_needs_lookup(record));
+}
+
+void record_drafts_make(struct record_drafts *drafts, struct codec_list records)
+{
+    const struct record_puts_options options = {
+        .level = drafts->level, .arena = &drafts->arena, .bodies = &drafts->bodies};
+    struct maker maker = {.options = &options};
+    if (!buffer_try_reserve(&drafts->bodies, records.count * USUAL_SIZE)) {
+        return;
+    }
+    drafts->puts = arena_alloc(&drafts->arena, records.count, sizeof *drafts->puts);
+    for (size_t i = 0; i < records.count; i++) {
+        struct message_record *record = (struct message_record *)records.items + i;
+        if (failed(check_record(record, drafts->level)) || !is_worth_drafting(record)) {
+            continue;
+        }
+        const size_t size_before = drafts->bodies.size;
+        set_any_zone(record, drafts->level);
+        if (failed(make_put(&maker, record, &(struct lookup_result){.merged = record},
+                            &drafts->puts[i]))) {
+            drafts->bodies.size = size_before;
+            drop_draft(drafts->puts, i);
+        }
+    }
+    place_bodies(&options, 0, drafts->puts, records.count);
+    arena_release(&maker.keys);
+    buffer_release(&maker.packed);
+}
+
+void record_drafts_drop(struct record_drafts *drafts, size_t index)
+{
+    drop_draft(drafts->puts, index);
+}
+
+void record_drafts_release(struct record_drafts *drafts)
+{
+    arena_release(&drafts->arena);
+    buffer_release(&drafts->bodies);
+    drafts->puts = NULL;
 }

@@ -102,6 +102,7 @@ static struct status align(struct revision_reader *reader, struct arena *arena,
     return status.code == STATUS_NO_MEMORY ? status : no_copy;
 }
 
+/* STATUS_NOT_FOUND if `record` is no copy. */
 static struct status align_record(struct revision_reader *reader, struct arena *arena,
                                   const struct record_batch *batch, struct message_record *record)
 {
@@ -120,11 +121,12 @@ static struct status align_record(struct revision_reader *reader, struct arena *
     while (status.code == STATUS_NOT_FOUND && !failed(revision_walk_next(&walk, &stored))) {
         status = align(reader, arena, &stored, record);
     }
-    return status.code == STATUS_NOT_FOUND ? OK : status;
+    return status;
 }
 
 struct status second_copy_align(struct store *store, const struct record_batch *in_flight,
-                                struct arena *arena, struct codec_list records)
+                                struct arena *arena, struct codec_list records,
+                                struct record_drafts *drafts)
 {
     struct arena scratch = {0};
     struct revision_reader reader = {
@@ -135,7 +137,11 @@ struct status second_copy_align(struct store *store, const struct record_batch *
         /* Many refused connections share ICID 0. An invalid record is refused later. */
         if ((record->mid != 0 || record->icid != 0) && !failed(message_record_check(record)) &&
             record_form_of(record)->kind == RECORD_MESSAGE) {
-            status = align_record(&reader, arena, in_flight, record);
+            const struct status aligned = align_record(&reader, arena, in_flight, record);
+            if (aligned.code != STATUS_NOT_FOUND) {
+                record_drafts_drop(drafts, i);
+                status = aligned;
+            }
         }
     }
     arena_release(&scratch);

@@ -15,7 +15,7 @@
 #define SERVER_SECOND_COPY_H
 
 #include "message_merge.h"
-#include "record_lookup.h"
+#include "record_puts.h"
 
 #define SECOND_COPY_SKEW_MAX_MS MESSAGE_SKEW_MAX_MS
 
@@ -24,9 +24,10 @@
 void second_copy_take_times(struct message_record *copy, const struct message_record *first,
                             struct arena *arena);
 
-/* Changes `records` (struct message_record), with lists from `arena`. `in_flight` is the oldest batch
- * in flight, or NULL. On the thread that applies. */
+/* Changes `records` (struct message_record), with lists from `arena`, and drops the drafts of the
+ * changed ones. `in_flight` is the oldest batch in flight, or NULL. On the thread that applies. */
 MUST_USE struct status second_copy_align(struct store *store, const struct record_batch *in_flight,
-                                         struct arena *arena, struct codec_list records);
+                                         struct arena *arena, struct codec_list records,
+                                         struct record_drafts *drafts);
 
 #endif

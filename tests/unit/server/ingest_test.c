@@ -11,6 +11,7 @@
 #include "consensus/consensus.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "second_copy.h"
 #include "store_fixture.h"
 
 #define LETTERS_MAX 64
@@ -27,6 +28,8 @@ struct submission {
     /* The op with this letter fails. */
     char failing;
     size_t addition_count;
+    struct record_drafts *drafts;
+    bool shifts_zones;
     size_t accepted;
 };
 
@@ -77,6 +80,8 @@ static struct status start(struct submission *submission, struct message_record 
                                            .feed = slice_of("test"),
                                            .records = {.items = records, .count = count},
                                            .addition_count = submission->addition_count,
+                                           .drafts = submission->drafts,
+                                           .shifts_zones = submission->shifts_zones,
                                            .ops = &ops,
                                            .context = submission};
     return ingest_start(&submission->ingest, &request);
@@ -905,6 +910,84 @@ static void test_overtaken_too_often(void **state)
     close_store();
 }
 
+/* ---- Drafts ---- */
+
+enum { MIXED_COUNT = 7 };
+
+static struct message_record whole_message(uint64_t mid, uint64_t start_ms)
+{
+    struct message_record record = delivery(start_ms + 1000);
+    record.mid = mid;
+    record.icid = 70 + mid;
+    record.start_ms = start_ms;
+    record.started = record.finished = record.complete = true;
+    record.sender = slice_of("ann@example.com");
+    record.message_id = slice_of("<1@example.com>");
+    return record;
+}
+
+/* The first command for records of each sort, with drafts for `level` unless that is 0. */
+static struct slice propose_mixed(uint64_t level, size_t *draft_count)
+{
+    const uint64_t start_ms = 1700000000000;
+    struct message_record stored[] = {bounce_and_end(3000), whole_message(8, start_ms),
+                                      whole_message(9, start_ms)};
+    struct message_record records[MIXED_COUNT] = {
+        /* Nothing is known of these. */
+        whole_message(6, start_ms), whole_message(7, start_ms),
+        /* A late part, and one that continues it. */
+        arrival(1000), delivery(4000),
+        /* Stored messages, in another time zone and from a second receiver. */
+        whole_message(8, start_ms + 3600000), whole_message(9, start_ms + 1000),
+        whole_message(10, start_ms)};
+    const struct codec_list all = {records, MIXED_COUNT};
+    struct record_drafts drafts = {.level = level};
+    struct submission submission = {.drafts = &drafts, .shifts_zones = true};
+    records[1].any_zone = true;
+    open_at_level(STORE_LEVEL);
+    submit(stored, 3, "PD", 3);
+    if (level != 0) {
+        record_drafts_make(&drafts, all);
+    }
+    CHECK_OK(second_copy_align(fixture.store, NULL, &arena, all, &drafts));
+    CHECK_OK(start(&submission, records, MIXED_COUNT));
+    CHECK(records[4].start_ms == start_ms && records[5].start_ms == start_ms);
+    *draft_count = 0;
+    for (size_t i = 0; level != 0 && i < MIXED_COUNT; i++) {
+        *draft_count += drafts.puts[i].body.size > 0;
+    }
+    const struct slice command = submission.command;
+    run_to_end(&submission);
+    record_drafts_release(&drafts);
+    fixture_close(&fixture);
+    return command;
+}
+
+static void test_drafts_change_no_byte(void **state)
+{
+    size_t used_count = 0;
+    (void)state;
+    const struct slice expected = propose_mixed(0, &used_count);
+    CHECK_SLICE(propose_mixed(STORE_LEVEL, &used_count), expected);
+    CHECK_U64(used_count, 3);
+    check_row("the level has risen meanwhile");
+    CHECK_SLICE(propose_mixed(1, &used_count), expected);
+    arena_release(&arena);
+}
+
+static void test_invalid_record_has_no_draft(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record records[] = {whole_message(5, 1000), whole_message(6, 1000)};
+    struct record_drafts drafts = {.level = STORE_LEVEL};
+    records[1].serial = (struct slice){0};
+    record_drafts_make(&drafts, (struct codec_list){records, 2});
+    CHECK_CODE(start(&(struct submission){.drafts = &drafts}, records, 2), STATUS_INVALID);
+    record_drafts_release(&drafts);
+    close_store();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -938,6 +1021,8 @@ int main(void)
         cmocka_unit_test(test_scan_for_deleted_copy),
         cmocka_unit_test(test_additions),
         cmocka_unit_test(test_overtaken_too_often),
+        cmocka_unit_test(test_drafts_change_no_byte),
+        cmocka_unit_test(test_invalid_record_has_no_draft),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
