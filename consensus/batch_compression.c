@@ -18,7 +18,7 @@
 #define HEADER_SIZE 12U
 #define ALIGNMENT 8U
 
-/* The leader's loop waits for it. Negative levels leave out the entropy coding of literals. */
+/* Each write waits for it. Negative levels leave out the entropy coding of literals. */
 #define COMPRESSION_LEVEL (-1)
 
 struct slice batch_compress(struct batch_compression *compression, struct slice batch)

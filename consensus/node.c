@@ -265,9 +265,8 @@ static void release(struct consensus *node)
     free(node);
 }
 
-static void handle_on_closed(uv_handle_t *handle)
+void node_drop_handle(struct consensus *node)
 {
-    struct consensus *node = handle->data;
     if (--node->open_handles > 0) {
         return;
     }
@@ -277,6 +276,11 @@ static void handle_on_closed(uv_handle_t *handle)
     if (closed != NULL) {
         closed(context);
     }
+}
+
+static void handle_on_closed(uv_handle_t *handle)
+{
+    node_drop_handle(handle->data);
 }
 
 /* libraft, log and peers are gone: the last answers, then the handles. */

@@ -13,7 +13,7 @@
  *     lag.c         how far a member is that catches up by entries
  *     inspect.c     what an operator sees
  *
- * Everything runs on the loop's thread. libraft is entered from the loop only (a tick, a message, a
+ * Everything but the compressing of large entries runs on the loop's thread. libraft is entered from the loop only (a tick, a message, a
  * finished write) or by a call of the owner; the owner is called from node_turn() only, which runs
  * before and after the loop waits. So no callback comes from within a call, and nothing of the
  * owner's runs inside libraft.
@@ -58,6 +58,18 @@ struct entry;  /* propose.c: one entry of ours on the way. */
 struct change; /* membership.c: one change on the way. */
 struct snapshot_get;
 
+/* The compressing of one large entry on a worker thread. */
+struct compression_job {
+    uv_work_t work;
+    /* NULL once the entry was appended, or has failed. The thread may still be running then. */
+    struct entry *entry;
+    bool is_running;
+    /* The thread owns these while it runs. `compressed` borrows from `compression`. */
+    struct raft_buffer batch;
+    struct batch_compression compression;
+    struct slice compressed;
+};
+
 struct proposals {
     struct proposal *first; /* Not yet an entry. */
     struct proposal **last;
@@ -70,6 +82,7 @@ struct proposals {
     struct slice commands[BATCH_COUNT_MAX];   /* Scratch, of one call. */
     struct outcome outcomes[BATCH_COUNT_MAX]; /* Of the entry applied last. */
     struct batch_compression compression;
+    struct compression_job job;
 };
 
 struct images { /* Catching up by a state transfer. */
@@ -120,6 +133,7 @@ struct consensus {
     uv_prepare_t before_wait;
     uv_check_t after_wait;
     uv_idle_t no_wait; /* Active while there is work for the next turn. */
+    /* A running compression job counts as one, too. */
     unsigned open_handles;
 
     struct raft raft;
@@ -182,6 +196,9 @@ struct consensus {
 
 /* Remember the first failure; the node stops at the next turn. */
 void node_fail(struct consensus *node, struct status reason);
+
+/* One of the `open_handles` has closed. The node is gone after the last. */
+void node_drop_handle(struct consensus *node);
 
 /* The only place where libraft's codes become statuses, and the other way round. */
 MUST_USE struct status node_status_of(int code, const char *action);

@@ -7,6 +7,10 @@
  * At most NODE_PIPELINE_MAX entries of ours are on the way; while they are, proposals collect, and
  * the next entry is larger. An idle node sends the first proposal at the end of its turn.
  *
+ * A command that is larger than a full batch is compressed on a worker thread. Later proposals collect
+ * meanwhile, so the order stays. If the node ceases to lead, that command fails at once, and so do the
+ * later ones: none of them is appended in another term.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <assert.h>
@@ -172,55 +176,121 @@ size_t node_plain_size(const struct raft_entry *entry)
 }
 
 /* A node that is alone has nothing to encrypt and send. */
-static void compress(struct consensus *node, struct raft_buffer *buffer)
+static bool should_compress(const struct consensus *node)
 {
     const struct machine *machine = &node->options.machine;
-    if (node->raft.configuration.n == 1 || machine->allows_compression == NULL ||
-        !machine->allows_compression(machine->context)) {
-        return;
-    }
-    const struct slice entry =
-        batch_compress(&node->proposals.compression, (struct slice){buffer->base, buffer->len});
-    void *copy = entry.size == 0 ? NULL : raft_malloc(entry.size);
-    if (copy != NULL) {
-        raft_free(buffer->base);
-        *buffer =
-            (struct raft_buffer){.base = memcpy(copy, entry.data, entry.size), .len = entry.size};
-    }
+    return node->raft.configuration.n > 1 && machine->allows_compression != NULL &&
+           machine->allows_compression(machine->context);
 }
 
-static void submit(struct consensus *node, struct entry *entry, size_t size)
+/* Hand the batch to libraft, or else free it. `compressed` takes its place unless that is empty. */
+static void append(struct consensus *node, struct entry *entry, struct raft_buffer batch,
+                   struct slice compressed)
 {
-    struct proposals *proposals = &node->proposals;
-    struct raft_buffer buffer = {.len = batch_size(entry->count, size)};
-    struct status status = propose_check_log(node, buffer.len);
-    if (failed(status)) {
-        finish(entry, wrap(status, "propose"));
-        return;
+    void *copy = compressed.size == 0 ? NULL : raft_malloc(compressed.size);
+    if (copy != NULL) {
+        raft_free(batch.base);
+        batch = (struct raft_buffer){.base = memcpy(copy, compressed.data, compressed.size),
+                                     .len = compressed.size};
     }
-    buffer.base = raft_malloc(buffer.len);
-    if (buffer.base == NULL) {
-        finish(entry, fail(STATUS_NO_MEMORY, "propose %zu bytes", buffer.len));
-        return;
-    }
-    batch_encode(proposals->commands, entry->count, buffer.base);
-    compress(node, &buffer);
     entry->request.data = entry;
-    int code = raft_apply(&node->raft, &entry->request, &buffer, 1, entry_on_applied);
+    int code = raft_apply(&node->raft, &entry->request, &batch, 1, entry_on_applied);
     if (code != 0) {
-        raft_free(buffer.base);
+        raft_free(batch.base);
         finish(entry, node_status_of(code, "propose"));
     } else {
-        proposals->entry_count++;
+        node->proposals.entry_count++;
         node->entry_count++;
     }
     guard_poll(node->guard);
 }
 
+/* On a worker thread. */
+static void job_run(uv_work_t *work)
+{
+    struct compression_job *job = &((struct consensus *)work->data)->proposals.job;
+    job->compressed =
+        batch_compress(&job->compression, (struct slice){job->batch.base, job->batch.len});
+}
+
+/* The node's next turn follows at once, and appends the entry. */
+static void job_on_done(uv_work_t *work, int code)
+{
+    struct consensus *node = work->data;
+    struct compression_job *job = &node->proposals.job;
+    assert(code == 0);
+    job->is_running = false;
+    if (job->entry == NULL) {
+        raft_free(job->batch.base);
+    }
+    node_drop_handle(node);
+}
+
+static void start_job(struct consensus *node, struct entry *entry, struct raft_buffer batch)
+{
+    struct compression_job *job = &node->proposals.job;
+    job->work.data = node;
+    job->entry = entry;
+    job->is_running = true;
+    job->batch = batch;
+    node->open_handles++;
+    /* libuv refuses only a request without a function. */
+    const int error = uv_queue_work(node->options.loop, &job->work, job_run, job_on_done);
+    assert(error == 0);
+}
+
+static void continue_job(struct consensus *node)
+{
+    struct compression_job *job = &node->proposals.job;
+    struct entry *entry = job->entry;
+    if (entry == NULL || (job->is_running && node_is_leader(node))) {
+        return;
+    }
+    job->entry = NULL;
+    const struct status status = node_is_leader(node)
+                                     ? propose_check_log(node, job->batch.len)
+                                     : fail(STATUS_NOT_LEADER, "this node is not the leader");
+    if (!failed(status)) {
+        append(node, entry, job->batch, job->compressed);
+        return;
+    }
+    if (!job->is_running) {
+        raft_free(job->batch.base);
+    }
+    finish(entry, wrap(status, "propose"));
+}
+
+static void submit(struct consensus *node, struct entry *entry, size_t size)
+{
+    struct proposals *proposals = &node->proposals;
+    struct raft_buffer batch = {.len = batch_size(entry->count, size)};
+    struct status status = propose_check_log(node, batch.len);
+    if (failed(status)) {
+        finish(entry, wrap(status, "propose"));
+        return;
+    }
+    batch.base = raft_malloc(batch.len);
+    if (batch.base == NULL) {
+        finish(entry, fail(STATUS_NO_MEMORY, "propose %zu bytes", batch.len));
+        return;
+    }
+    batch_encode(proposals->commands, entry->count, batch.base);
+    if (!should_compress(node)) {
+        append(node, entry, batch, (struct slice){0});
+    } else if (batch.len > BATCH_SIZE_MAX && !proposals->job.is_running && node_is_leader(node)) {
+        start_job(node, entry, batch);
+    } else {
+        append(node, entry, batch,
+               batch_compress(&proposals->compression, (struct slice){batch.base, batch.len}));
+    }
+}
+
 void propose_turn(struct consensus *node)
 {
     struct proposals *proposals = &node->proposals;
-    while (proposals->first != NULL && proposals->entry_count < NODE_PIPELINE_MAX) {
+    continue_job(node);
+    while (proposals->first != NULL && proposals->job.entry == NULL &&
+           proposals->entry_count < NODE_PIPELINE_MAX) {
         size_t size = 0;
         struct entry *entry = take(node, &size);
         if (entry == NULL) {
@@ -255,6 +325,7 @@ void propose_deliver(struct consensus *node)
 void propose_abandon(struct consensus *node)
 {
     struct proposals *proposals = &node->proposals;
+    continue_job(node);
     while (proposals->first != NULL) {
         struct proposal *proposal = proposals->first;
         proposals->first = proposal->next;
@@ -339,4 +410,5 @@ void propose_release(struct consensus *node)
     assert(node->proposals.first == NULL && node->proposals.finished == NULL);
     buffer_release(&node->proposals.bytes);
     batch_compression_release(&node->proposals.compression);
+    batch_compression_release(&node->proposals.job.compression);
 }

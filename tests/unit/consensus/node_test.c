@@ -177,6 +177,69 @@ static void test_compressed_entries(void **state)
     CHECK_U64(sum, 120000);
 }
 
+struct answer {
+    struct proposal proposal;
+    /* 1 for the first that came; 0 until it has. */
+    unsigned rank;
+    enum status_code code;
+};
+
+static unsigned answer_count;
+
+static void note_answer(struct proposal *proposal, struct status status, struct outcome outcome)
+{
+    struct answer *answer = proposal->context;
+    (void)outcome;
+    answer->rank = ++answer_count;
+    answer->code = status.code;
+}
+
+static bool has_both_answers(struct cluster *unused, void *context)
+{
+    (void)unused;
+    (void)context;
+    return answer_count == 2;
+}
+
+/* The large command is with its thread when this returns, for the loop has not run. */
+static void propose_large_and_small(struct answer answers[2])
+{
+    static char bytes[2 * BATCH_SIZE_MAX];
+    const size_t sizes[] = {sizeof bytes, 64};
+    struct consensus *leader = cluster.nodes[0].consensus;
+    answer_count = 0;
+    for (size_t i = 0; i < 2; i++) {
+        answers[i] = (struct answer){.proposal.context = &answers[i]};
+        CHECK_OK(consensus_propose(leader, &answers[i].proposal, (struct slice){bytes, sizes[i]},
+                                   note_answer));
+    }
+    propose_turn(leader);
+    CHECK(leader->proposals.job.is_running);
+}
+
+static void test_large_entry_on_a_thread(void **state)
+{
+    struct answer answers[2];
+    (void)state;
+    make_patient(3);
+    cluster.allows_compression = true;
+    cluster_start(&cluster, 3);
+    struct consensus *leader = cluster.nodes[0].consensus;
+    const uint64_t count = cluster.nodes[0].state.count;
+    propose_large_and_small(answers);
+    CHECK(cluster_wait(&cluster, has_both_answers, NULL));
+    CHECK(answers[0].rank == 1 && answers[0].code == STATUS_OK && answers[1].code == STATUS_OK);
+    CHECK(raft_view_entry(&leader->raft, raft_view_last(&leader->raft) - 1)->buf.len < 1000);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].state.count, count + 2);
+
+    check_row("the node is closed meanwhile");
+    propose_large_and_small(answers);
+    cluster_close(&cluster, 0);
+    CHECK(answer_count == 2 && answers[0].code == STATUS_NOT_LEADER &&
+          answers[1].code != STATUS_OK);
+}
+
 /* Who was held up itself has no reason to think that its leader is gone, or its followers. */
 static void test_held_up(void **state)
 {
@@ -1161,6 +1224,7 @@ int main(void)
         cmocka_unit_test_teardown(test_followers_apply_a_large_entry_without_a_heartbeat,
                                   remove_cluster),
         cmocka_unit_test_teardown(test_compressed_entries, remove_cluster),
+        cmocka_unit_test_teardown(test_large_entry_on_a_thread, remove_cluster),
         cmocka_unit_test_teardown(test_held_up, remove_cluster),
         cmocka_unit_test_teardown(test_long_off, remove_cluster),
         cmocka_unit_test_teardown(test_refusals, remove_cluster),
