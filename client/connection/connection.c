@@ -301,13 +301,6 @@ static struct status send_request(struct connection *connection,
     return status;
 }
 
-struct status connection_send(struct connection *connection,
-                              const struct connection_request *request, uint32_t *id)
-{
-    struct status status = may_send(connection, request);
-    return failed(status) ? status : send_request(connection, request, id);
-}
-
 /* ---- Receiving ---- */
 
 /* One whole answer at the front of `in`: to whom it belongs. `*given_up`: to nobody any more. */
@@ -413,7 +406,7 @@ static bool is_change(enum rpc_method method)
 }
 
 /* The connection or our patience ended after the request was sent. */
-static struct status explain_lost_answer(enum rpc_method method, struct status status)
+struct status connection_explain_lost_answer(enum rpc_method method, struct status status)
 {
     bool lost = status.code == STATUS_TIMEOUT || status.code == STATUS_UNREACHABLE ||
                 status.code == STATUS_CORRUPT;
@@ -470,7 +463,7 @@ static struct status await_answer(struct connection *connection, struct connecti
     if (status.code == STATUS_TIMEOUT) {
         slot->given_up = true;
     }
-    return failed(status) ? explain_lost_answer(method, status) : OK;
+    return failed(status) ? connection_explain_lost_answer(method, status) : OK;
 }
 
 /* A node on this machine was installed with this program; one elsewhere may be older. */
@@ -482,6 +475,9 @@ static struct status check_version(struct connection *connection,
         !(rpc_needs_level_2(request->method, request->params) ||
           rpc_needs_new_leader(request->method, request->params))) {
         return OK;
+    }
+    if (!connection->broken && connection_in_flight(connection) > 0) {
+        return fail(STATUS_BUSY, "the node must first be asked for its version");
     }
     const struct connection_request question = {
         .method = RPC_NODE_VERSION, .params = &(struct rpc_empty){0}, .options = request->options};
@@ -495,6 +491,16 @@ static struct status check_version(struct connection *connection,
     arena_release(&arena);
     connection->knows_level_2 = !failed(status);
     return status;
+}
+
+struct status connection_send(struct connection *connection,
+                              const struct connection_request *request, uint32_t *id)
+{
+    struct status status = check_version(connection, request);
+    if (!failed(status)) {
+        status = may_send(connection, request);
+    }
+    return failed(status) ? status : send_request(connection, request, id);
 }
 
 struct status connection_call_begin(struct connection *connection,

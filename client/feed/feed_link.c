@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/back_off.h"
 #include "base/clock.h"
@@ -16,10 +17,66 @@
 #define RETRY_SOON_MS 5000
 #define RETRY_LATER_MS 30000 /* If the node is of an older version, or does not answer. */
 
-void feed_link_close(struct feed_link *link)
+/* ---- The connection, and the answers that it owes ---- */
+
+static void end_flight(struct feed_flight *flight, struct status status)
 {
+    if (!flight->has_ended) {
+        flight->has_ended = true;
+        flight->status = status;
+    }
+}
+
+/* No answer will come any more, for this reason. */
+static void disconnect(struct feed_link *link, struct status status)
+{
+    for (size_t i = 0; i < link->flight_count; i++) {
+        end_flight(&link->flights[i], status);
+    }
     connection_close(link->connection);
     link->connection = NULL;
+}
+
+void feed_link_close(struct feed_link *link)
+{
+    disconnect(link, fail(STATUS_UNKNOWN, "the connection was closed before the answer came"));
+}
+
+static struct feed_flight *find_flight(struct feed_link *link, uint32_t id)
+{
+    for (size_t i = 0; i < link->flight_count; i++) {
+        if (!link->flights[i].has_ended && link->flights[i].id == id) {
+            return &link->flights[i];
+        }
+    }
+    return NULL;
+}
+
+/* `flight` is one of the link's, or the only request on the connection. */
+static void await_flight(struct feed_link *link, struct feed_flight *flight)
+{
+    while (!flight->has_ended) {
+        struct connection_reply reply;
+        const uint64_t now_ms = clock_monotonic_ms();
+        const uint64_t left_ms = flight->due_ms > now_ms ? flight->due_ms - now_ms : 0;
+        struct status status = connection_receive(link->connection, left_ms, &reply);
+        if (failed(status)) {
+            status = connection_explain_lost_answer(RPC_RECORDS_SUBMIT, status);
+            end_flight(flight, status);
+            disconnect(link, status);
+            return;
+        }
+        struct feed_flight *owner = reply.id == flight->id ? flight : find_flight(link, reply.id);
+        assert(owner != NULL);
+        end_flight(owner, connection_decode(&reply, &owner->arena, &owner->answer));
+    }
+}
+
+static void await_flights(struct feed_link *link)
+{
+    for (size_t i = 0; i < link->flight_count; i++) {
+        await_flight(link, &link->flights[i]);
+    }
 }
 
 static const char *node_name(const struct feed_link *link)
@@ -48,6 +105,7 @@ struct status feed_link_call(struct feed_link *link, enum rpc_method method, con
     struct arena arena = {0};
     struct rpc_done done;
     const struct connection_request request = {.method = method, .params = params};
+    await_flights(link);
     struct status status = connect_again(link);
     if (!failed(status)) {
         status = connection_call(link->connection, &request, &arena, &done, NULL);
@@ -63,6 +121,8 @@ uint64_t feed_link_retry_ms(struct status status)
     return is_soon ? RETRY_SOON_MS : RETRY_LATER_MS;
 }
 
+/* ---- Submitting ---- */
+
 static void report_recovery(struct feed_link *link)
 {
     if (link->node != link->accepting_node) {
@@ -75,9 +135,10 @@ static void report_recovery(struct feed_link *link)
     link->stalled = false;
 }
 
-static struct status send_records(struct feed_link *link, const struct feed_batch *batch,
-                                  size_t from, size_t to)
+static struct feed_flight send_records(struct feed_link *link, const struct feed_batch *batch,
+                                       size_t from, size_t to)
 {
+    struct feed_flight flight = {.records = batch->records + from, .count = to - from};
     struct rpc_submit submit = {.feed = link->feed,
                                 .records = {.items = batch->records + from, .count = to - from},
                                 .inexact_times = link->inexact_times,
@@ -86,14 +147,50 @@ static struct status send_records(struct feed_link *link, const struct feed_batc
                                 .skips_too_old = true};
     struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
     struct status status = connect_again(link);
-    return failed(status) ? status : connection_call_begin(link->connection, &request);
+    if (!failed(status)) {
+        status = connection_send(link->connection, &request, &flight.id);
+    }
+    if (status.code == STATUS_BUSY && link->flight_count > 0) {
+        await_flights(link);
+        status = connect_again(link);
+        if (!failed(status)) {
+            status = connection_send(link->connection, &request, &flight.id);
+        }
+    }
+    flight.due_ms = clock_monotonic_ms() + RPC_DEADLINE_DEFAULT_MS + CONNECTION_GRACE_MS;
+    if (failed(status)) {
+        end_flight(&flight, status);
+    }
+    return flight;
+}
+
+static bool has_failed(const struct feed_flight *flight)
+{
+    return flight->has_ended && failed(flight->status);
+}
+
+bool feed_link_may_begin(const struct feed_link *link, size_t begun_count)
+{
+    return begun_count == 0 ||
+           (begun_count == link->flight_count && begun_count < FEED_FLIGHTS_MAX &&
+            link->may_overlap && !has_failed(&link->flights[0]));
 }
 
 void feed_link_begin(struct feed_link *link, const struct feed_batch *batch)
 {
-    assert(!link->has_begun && batch->count > 0);
-    link->begun = send_records(link, batch, 0, batch->count);
-    link->has_begun = true;
+    assert(link->flight_count < FEED_FLIGHTS_MAX && batch->count > 0);
+    const struct feed_flight flight = send_records(link, batch, 0, batch->count);
+    link->flights[link->flight_count++] = flight;
+}
+
+/* Take the oldest flight off the link, once it has ended. */
+static struct feed_flight take_flight(struct feed_link *link)
+{
+    await_flight(link, &link->flights[0]);
+    const struct feed_flight flight = link->flights[0];
+    link->flight_count--;
+    memmove(link->flights, link->flights + 1, link->flight_count * sizeof flight);
+    return flight;
 }
 
 static void note_shifted(struct feed_link *link, uint64_t count)
@@ -130,36 +227,72 @@ static void note_mixed(struct feed_link *link, uint64_t count)
     link->mixed += count;
 }
 
-static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
-                              size_t to)
+static void count_answer(struct feed_link *link, const struct rpc_submitted *answer, size_t count)
 {
-    struct arena arena = {0};
-    struct rpc_submitted submitted = {0};
-    struct status status = link->has_begun ? link->begun : send_records(link, batch, from, to);
-    link->has_begun = false;
-    if (!failed(status)) {
-        status = connection_call_end(link->connection, &arena, &submitted, NULL);
-    }
-    if (!failed(status)) {
-        report_recovery(link);
-        link->accepted += submitted.accepted;
-        link->duplicates += submitted.duplicates;
-        note_shifted(link, submitted.shifted);
-        note_other_year(link, submitted.in_other_year);
-        note_mixed(link, submitted.mixed);
-        feed_old_note_answer(&link->old, &submitted, to - from);
-    }
-    link->mail_from_ms = submitted.mail_from_ms;
-    link->is_deleting = submitted.is_deleting;
-    if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {
+    link->accepted += answer->accepted;
+    link->duplicates += answer->duplicates;
+    note_shifted(link, answer->shifted);
+    note_other_year(link, answer->in_other_year);
+    note_mixed(link, answer->mixed);
+    feed_old_note_answer(&link->old, answer, count);
+    if (answer->at_limit && answer->accepted > 0 && !link->has_told_limit) {
         link->has_told_limit = true;
         (void)fprintf(stderr,
                       "muster-feed: note: the cluster is at a limit, and deletes its oldest "
                       "records to make room, even if they are of this input: see `muster "
                       "retention log`\n");
     }
-    arena_release(&arena);
-    return status;
+}
+
+void feed_link_abandon(struct feed_link *link)
+{
+    while (link->flight_count > 0) {
+        struct feed_flight flight = take_flight(link);
+        if (!failed(flight.status)) {
+            count_answer(link, &flight.answer, flight.count);
+        }
+        arena_release(&flight.arena);
+    }
+}
+
+/* The ended flight of these records: the one that was begun, or a new one. */
+static struct feed_flight fly(struct feed_link *link, const struct feed_batch *batch, size_t from,
+                              size_t to)
+{
+    if (link->flight_count > 0 && link->flights[0].records == batch->records) {
+        return take_flight(link);
+    }
+    await_flights(link);
+    struct feed_flight flight = send_records(link, batch, from, to);
+    await_flight(link, &flight);
+    return flight;
+}
+
+/* A try has failed. If the next batch has failed as well, that says nothing about the node which is in use when its
+ * turn comes. So it is sent anew then. */
+static void forget_failed_flight(struct feed_link *link)
+{
+    await_flights(link);
+    if (link->flight_count > 0 && has_failed(&link->flights[link->flight_count - 1])) {
+        arena_release(&link->flights[--link->flight_count].arena);
+    }
+}
+
+static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
+                              size_t to)
+{
+    struct feed_flight flight = fly(link, batch, from, to);
+    if (failed(flight.status)) {
+        forget_failed_flight(link);
+    } else {
+        report_recovery(link);
+        count_answer(link, &flight.answer, flight.count);
+    }
+    link->may_overlap = !failed(flight.status) && !flight.answer.at_limit;
+    link->mail_from_ms = flight.answer.mail_from_ms;
+    link->is_deleting = flight.answer.is_deleting;
+    arena_release(&flight.arena);
+    return flight.status;
 }
 
 /* A node that was removed refuses, until its operator has it join again: who waits for ever waits for
@@ -255,7 +388,7 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
 struct status feed_link_ask_deleted(struct feed_link *link)
 {
     struct message_record none;
-    assert(!link->has_begun);
+    assert(link->flight_count == 0);
     const struct status status = try_until_safe(link, &(struct feed_batch){.records = &none}, 0, 0);
     return status.code == STATUS_INVALID ? OK : status;
 }

@@ -8,6 +8,15 @@
  * A record that the node calls invalid or too old is left out, counted, and does
  * not hold up the others.
  *
+ * Two batches can be under way, so that the node derives the keys of one while it stores the other. They go over one
+ * connection, and a node begins them in that order. Their answers may come in any order, but are counted in the order
+ * of sending. If the first batch fails:
+ *   1. The link waits for the answer to the second, and keeps it if it is a success.
+ *   2. The first is submitted again. Where the second has continued a message, the node merges the late part.
+ *   3. The second is counted from the kept answer, or else submitted again.
+ * Until a batch has succeeded, and while the cluster is at a limit, only one batch is under way: a node at a limit
+ * judges a batch by what it has stored.
+ *
  * A feed may know several nodes. It stays with one until a call fails, and then tries the next at
  * once. It pauses when all have failed, and gives up only if none of the failures may pass.
  *
@@ -26,6 +35,23 @@
 #define FEED_PAUSE_MAX_MS 5000
 #define FEED_PAUSE_TOLD_MS 3000 /* Before such a pause the reason goes to standard error. */
 
+#define FEED_FLIGHTS_MAX 2
+
+/* A batch that was sent. */
+struct feed_flight {
+    /* The first of its records, by which the batch is recognised. */
+    const struct message_record *records;
+    size_t count;
+    uint32_t id;
+    /* Monotonic. */
+    uint64_t due_ms;
+    /* The answer has come, or never will. Only then are the other fields set. */
+    bool has_ended;
+    struct status status;
+    struct rpc_submitted answer;
+    struct arena arena;
+};
+
 struct feed_link {
     const struct connection_options *nodes;
     size_t node_count;
@@ -38,8 +64,12 @@ struct feed_link {
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
     const volatile sig_atomic_t *stop; /* Non-zero: give up at once. */
-    bool has_begun;                    /* feed_link_begin() awaits its feed_link_submit(), */
-    struct status begun;               /* which learns here whether the batch was sent. */
+
+    /* The batches of feed_link_begin() that await their feed_link_submit(), the oldest first. */
+    struct feed_flight flights[FEED_FLIGHTS_MAX];
+    size_t flight_count;
+    /* The last answer was a success, and the cluster was not at a limit. */
+    bool may_overlap;
 
     uint64_t accepted;
     uint64_t duplicates;
@@ -59,9 +89,15 @@ struct feed_link {
 
 void feed_link_close(struct feed_link *link);
 
-/* Send a batch without waiting, so that the caller can read on while the cluster stores it. The link's next call
- * must be feed_link_submit() with the same batch: it takes the answer, and tries again if need be. */
+/* Whether a further batch may begin, if the caller has begun so many that it has not submitted yet. True for 0. */
+bool feed_link_may_begin(const struct feed_link *link, size_t begun_count);
+
+/* Send a batch without waiting, so that the caller can read on while the cluster stores it. feed_link_submit() must
+ * follow for each such batch, in the same order: it takes the answer, and tries again if need be. */
 void feed_link_begin(struct feed_link *link, const struct feed_batch *batch);
+
+/* The batches that were begun will not be submitted. Count those that the cluster has taken. */
+void feed_link_abandon(struct feed_link *link);
 
 /* All records of the batch are with the cluster, or counted as refused. Fails with STATUS_TIMEOUT
  * when told to stop, or as the last try did; then part of the batch may be with the cluster. */

@@ -9,7 +9,7 @@
  * reading some lines again. At the end of input, messages that are still open are submitted as
  * incomplete; the checkpoint stays before them, so that a later run finds the rest of their lines.
  *
- * While the cluster stores one batch of a file's records, the next is read. Only one is in flight, so their order is kept.
+ * While the cluster stores up to two batches of a file's records, the next is read (feed_link.h).
  *
  * Archives and exports reach the input as plain lines, too (tail/log_stage.h).
  *
@@ -80,7 +80,9 @@ struct feed {
     struct log_follow *follow;          /* NULL: standard input. */
     struct input *input;
     struct feed_batch batch;
-    struct feed_batch sent;  /* The batch before it, whose answer has not been taken yet. */
+    /* The batches before it, the oldest first, whose answers have not been taken yet. */
+    struct feed_batch sent[FEED_FLIGHTS_MAX];
+    size_t sent_count;
     struct feed_batch parts; /* Delayed records. */
     uint64_t parts_due_ms;
     struct feed_link link;
@@ -189,12 +191,35 @@ static struct status settle(struct feed *feed, struct feed_batch *batch)
     return status;
 }
 
+static struct status settle_oldest(struct feed *feed)
+{
+    const struct status status = settle(feed, &feed->sent[0]);
+    if (!failed(status)) {
+        feed->sent_count--;
+        memmove(feed->sent, feed->sent + 1, feed->sent_count * sizeof *feed->sent);
+    }
+    return status;
+}
+
+static struct status settle_sent(struct feed *feed)
+{
+    struct status status = OK;
+    while (!failed(status) && feed->sent_count > 0) {
+        status = settle_oldest(feed);
+    }
+    return status;
+}
+
+static bool are_parts_due(const struct feed *feed)
+{
+    return feed->parts.count > 0 && clock_monotonic_ms() >= feed->parts_due_ms;
+}
+
 /* All that goes before the current batch. */
 static struct status submit_earlier(struct feed *feed)
 {
-    struct status status = settle(feed, &feed->sent);
-    bool are_parts_due = clock_monotonic_ms() >= feed->parts_due_ms;
-    return failed(status) || !are_parts_due ? status : submit_parts(feed);
+    const struct status status = settle_sent(feed);
+    return failed(status) || !are_parts_due(feed) ? status : submit_parts(feed);
 }
 
 static struct status submit(struct feed *feed)
@@ -213,17 +238,20 @@ static struct status send_ahead(struct feed *feed)
     if (feed->follow == NULL || feed->options.dry_run) {
         return submit(feed);
     }
-    bool has_sent = feed->sent.count > 0;
-    struct status status = submit_earlier(feed);
+    const size_t sent_before = feed->sent_count;
+    struct status status = are_parts_due(feed) ? submit_earlier(feed) : OK;
+    while (!failed(status) && !feed_link_may_begin(&feed->link, feed->sent_count)) {
+        status = settle_oldest(feed);
+    }
     if (failed(status)) {
         return status;
     }
-    if (has_sent) {
+    if (feed->sent_count < sent_before) {
         send_report(feed, false);
     }
-    feed->sent = feed->batch;
+    feed_link_begin(&feed->link, &feed->batch);
+    feed->sent[feed->sent_count++] = feed->batch;
     feed_batch_init(&feed->batch, feed->options.batch);
-    feed_link_begin(&feed->link, &feed->sent);
     return OK;
 }
 
@@ -346,7 +374,9 @@ static struct status save(struct feed *feed)
     }
     uint64_t unsafe =
         feed->parts.position < feed->batch.position ? feed->parts.position : feed->batch.position;
-    unsafe = feed->sent.position < unsafe ? feed->sent.position : unsafe;
+    for (size_t i = 0; i < feed->sent_count; i++) {
+        unsafe = feed->sent[i].position < unsafe ? feed->sent[i].position : unsafe;
+    }
     struct status status = input_checkpoint(feed->input, unsafe, &position, &bytes);
     position = position < feed->position_min ? feed->position_min : position;
     uint64_t now_ms = clock_monotonic_ms();
@@ -660,7 +690,7 @@ static struct status unblock_spool(struct feed *feed)
         return OK;
     }
     struct status status = input_flush(feed->input);
-    status = failed(status) ? status : settle(feed, &feed->sent);
+    status = failed(status) ? status : settle_sent(feed);
     status = failed(status) ? status : submit_parts(feed);
     status = failed(status) ? status : submit(feed);
     feed->position_min = failed(status) ? feed->position_min : position;
@@ -804,10 +834,11 @@ static struct status run(struct feed *feed)
 {
     struct status status = feed->follow != NULL ? read_file(feed) : read_input(feed);
     status = failed(status) ? status : finish(feed);
-    if (feed->link.has_begun) {
-        /* Reading has failed. The summary must still count what was sent. */
-        (void)settle(feed, &feed->sent);
+    /* The summary must count what was sent. If it is reading that has failed, every batch still has its flight. */
+    if (feed->link.flight_count == feed->sent_count) {
+        (void)settle_sent(feed);
     }
+    feed_link_abandon(&feed->link);
     return status;
 }
 
@@ -971,7 +1002,6 @@ int main(int argc, char **argv)
     feed.options.mail_logs.on_misread = feed.options.dry_run ? NULL : on_misread;
     feed.options.mail_logs.line_context = &feed;
     feed_batch_init(&feed.batch, feed.options.batch);
-    feed_batch_init(&feed.sent, feed.options.batch);
     feed_batch_init(&feed.parts, feed.options.batch);
     feed.link = (struct feed_link){
         .nodes = feed.options.nodes,
@@ -997,7 +1027,9 @@ int main(int argc, char **argv)
     }
     feed_link_close(&feed.link);
     feed_batch_release(&feed.batch);
-    feed_batch_release(&feed.sent);
+    for (size_t i = 0; i < feed.sent_count; i++) {
+        feed_batch_release(&feed.sent[i]);
+    }
     feed_batch_release(&feed.parts);
     buffer_release(&feed.text);
     feed_stdin_close(&feed.pipe);

@@ -115,7 +115,8 @@ MUST_USE struct status connection_call_end(struct connection *connection, struct
 /* ---- Several requests at once ---- */
 
 /* Send without waiting for the answer; `*id` is the request's. STATUS_BUSY when
- * CONNECTION_IN_FLIGHT_MAX are in flight: receive first. Fails as connection_call() does. */
+ * CONNECTION_IN_FLIGHT_MAX are in flight, or any are and the node must first be asked for its
+ * version: receive first. Fails as connection_call() does. */
 MUST_USE struct status connection_send(struct connection *connection,
                                        const struct connection_request *request, uint32_t *id);
 
@@ -137,6 +138,9 @@ struct connection_reply {
  */
 MUST_USE struct status connection_receive(struct connection *connection, uint64_t timeout_ms,
                                           struct connection_reply *out);
+
+/* What a failure of connection_receive() means for a request of this method, as connection_call() says it. */
+MUST_USE struct status connection_explain_lost_answer(enum rpc_method method, struct status status);
 
 /* The result as a struct, as connection_call() gives it; or the error as a status. */
 MUST_USE struct status connection_decode(const struct connection_reply *reply, struct arena *arena,

@@ -6,6 +6,7 @@ under it.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import gzip
 import json
 import os
@@ -18,6 +19,7 @@ import threading
 import time
 from collections.abc import Callable
 
+import msgpack
 import pytest
 
 from testenv.cluster import World
@@ -145,6 +147,64 @@ def test_each_record_arrives_once(site: Site, trouble: bool) -> None:
     code, summary = site.run("mail.log")
     check(code == 0 and summary["accepted"] == 0, f"the second time: {summary}")
     site.books(node, expect)
+
+
+class PairingStore(FakeStore):
+    """Answers the submission with the number `late` only after the next. `fates` has errors or CLOSE, by number."""
+
+    def __init__(self, world: World, late: int, fates: dict[int, object]) -> None:
+        self.late = late
+        self.fates = fates
+        self.first_mids: list[int] = []  # Of each submission, as they came.
+        super().__init__(world)
+
+    def talk(self, connection: socket.socket) -> None:
+        unpacker = msgpack.Unpacker(raw=False)
+        held = []
+        with connection, contextlib.suppress(ConnectionError):
+            while data := connection.recv(65536):
+                unpacker.feed(data)
+                for _, number, method, (params,) in unpacker:
+                    fate = None
+                    if method == "records.submit":
+                        self.first_mids.append(params["records"][0]["mid"])
+                        fate = self.fates.get(len(self.first_mids))
+                    held.append((number, fate or self.answer_of(method, params)))
+                    while held and not (method == "records.submit" and len(self.first_mids) == self.late):
+                        number, answer = held.pop()
+                        if answer is self.CLOSE:
+                            return
+                        failed = isinstance(answer, list)
+                        connection.sendall(msgpack.packb([1, number, answer if failed else None, None if failed else answer]))
+
+
+FULL = [8, "outbox full"]
+
+
+@pytest.mark.parametrize("fates, first_mids", [
+    ({}, [1, 51, 101, 151, 201]),
+    ({2: FULL}, [1, 51, 101, 51, 151, 201]),
+    ({2: FakeStore.CLOSE}, [1, 51, 101, 51, 151, 201]),
+    ({3: FULL}, [1, 51, 101, 101, 151, 201]),
+    ({2: FULL, 3: FULL}, [1, 51, 101, 51, 101, 151, 201]),
+], ids=["calm", "first_refused", "first_unanswered", "second_refused", "both_refused"])
+def test_two_batches_are_under_way(site: Site, fates: dict[int, object], first_mids: list[int]) -> None:
+    node = PairingStore(site.world, 2, fates)
+    site.push("logs", {"mail.log": b"".join(message(mid) for mid in range(1, 251))})
+    code, summary = site.run("logs/mail.log", "--serial", "S")
+    check(code == 0 and (summary["accepted"], summary["duplicates"]) == (250, 0), f"exit {code}: {summary}")
+    check(node.first_mids == first_mids and len(node.records) == 250, f"{node.first_mids}, {len(node.records)} records")
+
+
+def test_the_checkpoint_stays_before_a_failed_batch(site: Site) -> None:
+    """The checkpoint is saved while the third and the fourth batch are under way. The fourth is stored, and counted."""
+    node = PairingStore(site.world, 3, {3: [4, "not allowed"]})
+    site.push("logs", {"mail.log": b"".join(message(mid) for mid in range(1, 251))})
+    args = ("logs/mail.log", "--serial", "S", "--state", site.path("state"), "--give-up-after", "60")
+    code, summary = site.run(*args)
+    check(code != 0 and summary["accepted"] == len(node.records) == 150, f"exit {code}: {summary}")
+    code, summary = site.run(*args)
+    check(code == 0 and (summary["accepted"], summary["duplicates"]) == (100, 50), f"exit {code}: {summary}")
 
 
 def test_it_gives_up_without_a_node(site: Site) -> None:
