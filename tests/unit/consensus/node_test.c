@@ -222,6 +222,7 @@ static void test_large_entry_on_a_thread(void **state)
     struct answer answers[2];
     (void)state;
     make_patient(3);
+    cluster.options.segment_size = 4 << 20;
     cluster.allows_compression = true;
     cluster_start(&cluster, 3);
     struct consensus *leader = cluster.nodes[0].consensus;
