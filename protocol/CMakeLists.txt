@@ -148,6 +148,7 @@ add_room(protocol
         mailbox_messages.h
         markdown.h
         method_table.h
+        methods.h
         observable_table.h
         observables.h
         directory_messages.h

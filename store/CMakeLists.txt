@@ -158,6 +158,7 @@ add_room(store
     DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h gap_commands.h gaps.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
+            refusal.h values.h
             retention_class.h seal.h selection.h setup_view.h store.h transfer.h web_access.h widening.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "rows/case_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 #include "store/store.h"
 #include "store_state.h"
 

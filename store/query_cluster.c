@@ -6,6 +6,7 @@
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 #include "rows/sealed_rows.h"
+#include "store/command.h"
 #include "store/store.h"
 #include "store_state.h"
 

@@ -5,6 +5,7 @@
  */
 #include "rows/record_retention.h"
 #include "rows/retention_row.h"
+#include "store/command.h"
 #include "store/retention_view.h"
 #include "store_state.h"
 

@@ -7,6 +7,7 @@
 #include "rows/retention_row.h"
 #include "search/inventory.h"
 #include "search/search_purge.h"
+#include "store/command.h"
 #include "store/retention_view.h"
 #include "store_state.h"
 

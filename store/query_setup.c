@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply/apply.h"
+#include "store/command.h"
 #include "store/setup_view.h"
 #include "store_state.h"
 

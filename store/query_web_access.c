@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rows/web_access_row.h"
+#include "store/command.h"
 #include "store_state.h"
 
 struct status store_api_tokens(struct store *store, struct arena *arena, struct codec_list *out)

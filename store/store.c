@@ -24,6 +24,7 @@
 #include "base/file.h"
 #include "db/txn_private.h"
 #include "rows/block_table.h"
+#include "store/command.h"
 #include "store_state.h"
 
 #define OUTBOX_MAX_LEVEL_2 2000000

@@ -28,6 +28,7 @@
 #include "known_nodes.h"
 #include "protocol/answer_notes.h"
 #include "protocol/answer_words.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/rpc_level.h"

@@ -11,6 +11,7 @@
 
 #include "base/hex.h"
 #include "base/typed_text.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "witnesses.h"
 

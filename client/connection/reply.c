@@ -5,6 +5,7 @@
  */
 #include "client/connection.h"
 
+#include "protocol/methods.h"
 #include "protocol/rpc_failure.h"
 
 struct status connection_decode(const struct connection_reply *reply, struct arena *arena,

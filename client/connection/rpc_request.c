@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/secret.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 
 #define SECRET_ROOM ((size_t)64 << 10U) /* Bytes of a request with a secret, at most. */

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/skim.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 #include "rpc_request.h"
 #include "transport.h"

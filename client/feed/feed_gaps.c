@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "parse/syslog.h"
+#include "protocol/methods.h"
 
 #define SEND_EVERY_MS 10000
 /* A file continues another if it begins so soon after the end of that. Appliances roll their logs over less often. */

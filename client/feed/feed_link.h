@@ -30,6 +30,7 @@
 #include "client/connection.h"
 #include "feed_batch.h"
 #include "feed_old.h"
+#include "protocol/methods.h"
 
 #define FEED_PAUSE_MIN_MS 100
 #define FEED_PAUSE_MAX_MS 5000

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "protocol/methods.h"
 
 #define REPORT_EVERY_MS 5000
 

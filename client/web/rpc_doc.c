@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 
 #define CODECS_MAX 1024

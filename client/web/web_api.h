@@ -8,6 +8,7 @@
 
 #include <stdatomic.h>
 
+#include "protocol/methods.h"
 #include "web_events.h"
 #include "web_metrics.h"
 #include "web_node.h"

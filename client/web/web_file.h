@@ -6,6 +6,7 @@
 #ifndef WEB_FILE_H
 #define WEB_FILE_H
 
+#include "protocol/methods.h"
 #include "protocol/record.h"
 #include "web_node.h"
 #include "web_server.h"

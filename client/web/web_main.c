@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/x509.h"
+#include "protocol/methods.h"
 #include "web_api.h"
 #include "web_certificate.h"
 #include "web_hosts.h"

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "protocol/appliances.h"
 #include "protocol/archiving.h"
+#include "protocol/methods.h"
 #include "protocol/retention_messages.h"
 
 static const char ready_word[] = "ready";

@@ -11,6 +11,7 @@
 
 #include "base/alloc.h"
 #include "catalogue/calls.h"
+#include "protocol/methods.h"
 
 #define CONNECT_MS 2000U
 

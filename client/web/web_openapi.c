@@ -12,6 +12,7 @@
 
 #include "client/json_view.h"
 #include "protocol/access_messages.h"
+#include "protocol/methods.h"
 #include "protocol/triage.h"
 #include "protocol/web_messages.h"
 #include "web_file.h"

@@ -10,6 +10,7 @@
 
 #include "catalogue/safeguards.h"
 #include "catalogue/web.h"
+#include "protocol/methods.h"
 #include "protocol/web_messages.h"
 
 /* After the secret, it says that the groups are this claim of a JSON object. No client can write that header, whereas

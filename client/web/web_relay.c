@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/secret.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/methods.h"
 #include "protocol/relay.h"
 #include "protocol/sighting.h"
 

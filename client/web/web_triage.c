@@ -8,6 +8,7 @@
 #include "catalogue/mail.h"
 #include "catalogue/web.h"
 #include "protocol/mail_reader.h"
+#include "protocol/methods.h"
 #include "web_params.h"
 
 struct status web_triage_call(struct web_triage *triage, struct web_node *node,

@@ -15,6 +15,7 @@
 #include "protocol/deliveries.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/search_terms.h"
 #include "protocol/triage.h"
 #include "protocol/wave.h"

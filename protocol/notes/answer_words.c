@@ -5,6 +5,8 @@
  */
 #include "protocol/answer_words.h"
 
+#include "protocol/methods.h"
+
 static void add_to_audit(struct rpc_audit *audit, struct arena *arena)
 {
     struct rpc_audit_line *lines = audit->lines.items;

@@ -23,6 +23,7 @@
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/mailbox_messages.h"
+#include "protocol/methods.h"
 #include "protocol/own_domains.h"
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"

@@ -5,6 +5,7 @@
  */
 #include "protocol/rpc_level.h"
 
+#include "protocol/methods.h"
 #include "protocol/record.h"
 #include "protocol/search_answers.h"
 

@@ -18,6 +18,7 @@
 #include "protocol/csv.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/pivot.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"

@@ -10,8 +10,10 @@
 #include "base/clock.h"
 #include "catalogue/requests.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "search/reads.h"
 
 #define LIMIT_DEFAULT 100U

@@ -18,6 +18,7 @@
 #include "base/file.h"
 #include "base/secret.h"
 #include "catalogue/directory.h"
+#include "store/command.h"
 
 #define SYSTEM_CAS "/etc/ssl/certs/ca-certificates.crt"
 #define HOST_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"

@@ -18,6 +18,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "reports/malware.h"
+#include "store/alert_commands.h"
 #include "watch_set.h"
 
 #define LOOK_MS 250U

@@ -8,6 +8,7 @@
 #define SERVER_ALERT_LOOK_H
 
 #include "archive/archive_reach.h"
+#include "store/alert_commands.h"
 #include "store/alerts.h"
 
 /* A line that was logged longer ago is of an old log. */

@@ -10,6 +10,8 @@
 #include "base/text.h"
 #include "catalogue/mailbox.h"
 #include "release_request.h"
+#include "store/alert_commands.h"
+#include "store/mailbox_commands.h"
 
 #define PART_SIZE_MAX 90U
 #define PEOPLE_SIZE_MAX 200U

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 #define PAUSE_MS 1000U
 #define RETRY_MS 10000U

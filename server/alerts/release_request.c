@@ -10,6 +10,7 @@
 #include "merge/message_story.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "store/command.h"
 
 /* The rest after a turn grows with the messages that it has read. */
 #define PAUSE_MS 500U

@@ -18,6 +18,7 @@
 #include "node/chore.h"
 #include "protocol/deliveries.h"
 #include "protocol/delivery.h"
+#include "store/alert_commands.h"
 #include "store/alerts.h"
 
 /* The delivery to this final address, a hold before any other. NULL if there is none. */

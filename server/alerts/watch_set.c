@@ -17,6 +17,7 @@
 #include "protocol/search_results.h"
 #include "reports/public_suffix.h"
 #include "search/search_classes.h"
+#include "store/alert_commands.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)

@@ -11,6 +11,7 @@
 #define SERVER_WATCH_SET_H
 
 #include "protocol/search_terms.h"
+#include "store/alert_commands.h"
 #include "store/alerts.h"
 
 struct watch_entry;

@@ -18,7 +18,7 @@
 #ifndef SERVER_DIALOGUE_H
 #define SERVER_DIALOGUE_H
 
-#include "store/command.h"
+#include "store/values.h"
 
 #define DIALOGUE_INPUT_SIZE_MAX 65536
 #define DIALOGUE_LINE_SIZE 512

@@ -11,7 +11,7 @@
 #include "base/x509.h"
 #include "catalogue/appliance_calls.h"
 #include "node/view_text.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define DIGITS "0123456789"
 #define ALPHANUMERIC DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"

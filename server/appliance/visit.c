@@ -14,6 +14,7 @@
 #include "catalogue/cluster.h"
 #include "https/reason.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 /* With less time than this, silence would say nothing about the appliance. */
 #define VISIT_MS_MIN 500U

@@ -21,7 +21,7 @@
 #include <stdatomic.h>
 #include <uv.h>
 
-#include "store/command.h"
+#include "store/values.h"
 
 struct daemon;
 struct visit;

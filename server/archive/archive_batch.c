@@ -9,6 +9,7 @@
 #include "archive_claim.h"
 #include "archive_entry.h"
 #include "archive_ledger.h"
+#include "store/command.h"
 
 /* Of the bodies of one batch. Its request is about four times as large. */
 #define BATCH_SIZE_MAX ((size_t)2 << 20U)

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 #define CENSUS_EVERY_MS 60000U
 #define CENSUS_MS_MAX 60000U

@@ -13,6 +13,7 @@
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "protocol/ecs.h"
+#include "store/command.h"
 
 /* Raise the first number with every change of the mappings. A new key raises the second. */
 #define TEMPLATE_VERSION (5 + RECORD_KEY_KIND_END)

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "https/json_read.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 #define PAGE_COUNT 200U
 #define TURN_MS 2000U

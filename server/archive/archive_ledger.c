@@ -13,6 +13,7 @@
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "merge/file_withdrawal.h"
+#include "store/command.h"
 
 /* Lines in one query. OpenSearch takes 1,024 clauses. */
 #define RECOUNT_MAX 100U

@@ -25,6 +25,8 @@
 #include "archive_month.h"
 #include "archive_query.h"
 
+struct archive_month;
+
 /* Take a census. `ledger` and `*out`, which lies in `arena`, are lists of struct archive_month,
  * the oldest first. Fails as archive_query_send() does, and if a month has two indices. */
 MUST_USE struct status archive_ledger_count(struct archive_link *link,

@@ -12,6 +12,7 @@
 #define SERVER_ARCHIVE_MONTH_H
 
 #include "store/archive.h"
+#include "store/command.h"
 
 #define ARCHIVE_INDEX_SIZE (STORE_NAME_SIZE_MAX + 32)
 

@@ -13,6 +13,7 @@
 #include "catalogue/link.h"
 #include "catalogue/opensearch.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 /* After no node has answered, reads do not wait for them again for so long. */
 #define SILENT_MS 10000U

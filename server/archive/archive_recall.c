@@ -13,6 +13,7 @@
 #include "merge/message_inherit.h"
 #include "node/daemon.h"
 #include "protocol/record_outcome.h"
+#include "store/command.h"
 
 #define PAGE_COUNT 50U
 #define PAGE_MS_MAX 30000U

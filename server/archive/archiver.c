@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 /* Between rounds that found little to send: each one makes OpenSearch write a segment. */
 #define REST_MS 1000

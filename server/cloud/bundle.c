@@ -18,6 +18,7 @@
 #include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
 #include "https/reason.h"
+#include "store/command.h"
 
 static const char request_head[] = "{\"source\":\"muster\",\"sightings\":[";
 static const char request_tail[] = "]}";

@@ -27,6 +27,7 @@
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "protocol/withheld.h"
+#include "store/command.h"
 
 #define BEGIN                                                                                      \
     (TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_LOOKING) | TO(CASEBOOK_READING) |                        \

@@ -20,6 +20,8 @@
 #include "ctia.h"
 #include "store/store.h"
 
+struct command;
+
 #define CASEBOOK_GATHER_MS 1000 /* After the last change. */
 #define CASEBOOK_LOOK_MS 3000   /* For the cloud's index, after an answer that was lost. */
 #define CASEBOOK_TIMEOUT_MS 15000

@@ -14,6 +14,7 @@
 #include "https/json_read.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/sighting.h"
+#include "store/command.h"
 
 #define CLOUD_ID_PREFIX "casebook-"
 

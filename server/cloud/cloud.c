@@ -17,6 +17,7 @@
 #include "cloud_probe.h"
 #include "cloud_state.h"
 #include "https/reason.h"
+#include "store/command.h"
 
 /* ---- Helpers for all ---- */
 

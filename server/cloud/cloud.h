@@ -26,6 +26,7 @@
 #include "https/region.h"
 #include "store/store.h"
 
+struct command;
 struct uv_loop_s;
 struct cloud;
 

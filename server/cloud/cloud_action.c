@@ -17,6 +17,7 @@
 #include "https/investigate.h"
 #include "https/json_read.h"
 #include "https/reason.h"
+#include "store/command.h"
 
 #define TRIGGER_PATH "/iroh/iroh-response/respond/trigger/"
 #define TRIGGER_TIMEOUT_MS 60000

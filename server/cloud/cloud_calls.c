@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cloud_state.h"
+#include "store/command.h"
 
 #define CLOUD_CALLS_TOLD_MS 5000U
 

@@ -14,6 +14,7 @@
 #include "cloud_state.h"
 #include "https/reason.h"
 #include "https/scopes.h"
+#include "store/command.h"
 
 /* ---- Requests ---- */
 

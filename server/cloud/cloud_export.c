@@ -10,6 +10,7 @@
 #include "cloud_state.h"
 #include "https/reason.h"
 #include "https/scopes.h"
+#include "store/command.h"
 #include "store/seal.h"
 
 /* ---- Credentials ---- */

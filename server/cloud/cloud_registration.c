@@ -11,6 +11,7 @@
 #include "cloud_state.h"
 #include "device_secrets.h"
 #include "https/reason.h"
+#include "store/command.h"
 #include "store/seal.h"
 
 /* During the pause after a restore the registrar only watches, by the methods that can do so without writing. */

@@ -22,6 +22,8 @@
 #include "registrar.h"
 #include "verifier.h"
 
+struct command;
+
 #define CLOUD_LOOKUPS_MAX 8
 #define CLOUD_TRIALS_MAX 4
 

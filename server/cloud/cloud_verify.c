@@ -5,6 +5,7 @@
  */
 #include "base/fault.h"
 #include "cloud_state.h"
+#include "store/command.h"
 
 static bool keeps_organisations(const struct cloud *cloud)
 {

@@ -16,7 +16,7 @@
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "protocol/json_write.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define CALL_TIMEOUT_MS 30000
 #define LIST_RESPONSE_SIZE_MAX ((size_t)2 << 20) /* 1,000 devices at most, and room. */

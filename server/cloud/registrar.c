@@ -26,6 +26,7 @@
 #include "base/state_machine.h"
 #include "catalogue/cloud_calls.h"
 #include "https/reason.h"
+#include "store/command.h"
 
 #define PROPOSE_DELAY_MS 1000 /* After a proposal that was not applied. */
 

@@ -22,6 +22,8 @@
 #include "https/reason.h"
 #include "store/store.h"
 
+struct command;
+
 #define REGISTRAR_POLL_MS 500         /* While a registration goes on in the cloud, */
 #define REGISTRAR_POLL_SLOW_MS 5000   /* and once it takes longer than it should: */
 #define REGISTRAR_STUCK_MS 120000     /* after two minutes. */

@@ -16,6 +16,7 @@
 #include "catalogue/cloud_calls.h"
 #include "catalogue/requests.h"
 #include "https/reason.h"
+#include "store/command.h"
 
 static const unsigned verifier_moves[VERIFIER_STATE_COUNT] = {
     [VERIFIER_IDLE] = TO(VERIFIER_ASKING) | TO(VERIFIER_PROPOSING),

@@ -21,6 +21,8 @@
 #include "https/oauth_grant.h"
 #include "store/store.h"
 
+struct command;
+
 #define VERIFIER_REQUESTS_MAX 16
 #define VERIFIER_RETRY_MS_MIN 2000   /* For those nobody waits for; doubled for each failure, */
 #define VERIFIER_RETRY_MS_MAX 300000 /* up to this. */

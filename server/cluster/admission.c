@@ -16,6 +16,7 @@
 #include "node/call.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "store/command.h"
 
 #define MIB (UINT64_C(1) << 20U)
 #define LOG_MIB 64       /* The first files of a new log. */

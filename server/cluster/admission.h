@@ -32,6 +32,7 @@
 
 #include "base/arena.h"
 #include "protocol/protocol.h"
+#include "store/refusal.h"
 #include "store/store.h"
 
 #define ADMISSION_REASONS_MAX 16

@@ -13,8 +13,11 @@
 #include "base/log.h"
 #include "key_rotation.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 
 #define AT_ONCE 4 /* Questions; one to an address where nobody is lasts long. */
 #define ANNOUNCE_EVERY_MS 500

@@ -42,6 +42,7 @@
 #include "node/daemon.h"
 #include "protocol/rpc_frame.h"
 #include "saved.h"
+#include "store/command.h"
 
 enum joiner_state {
     JOINER_IDLE,

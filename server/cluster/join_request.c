@@ -15,6 +15,7 @@
 #include "catalogue/registration.h"
 #include "node/daemon.h"
 #include "node/names.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 
 _Static_assert(STORE_LEFTOVERS_SIZE_MAX <= RPC_LEFTOVERS_SIZE_MAX, "all can be sent");

@@ -13,6 +13,7 @@
 #include "base/random.h"
 #include "consensus/consensus.h"
 #include "key_wrap.h"
+#include "store/command.h"
 
 #define RETRY_MS 1000 /* After something failed. */
 

@@ -30,6 +30,10 @@
 #include "store/seal.h"
 #include "store/store.h"
 
+struct command;
+struct key_hold;
+struct key_rotate;
+
 struct key_ops {
     struct status (*keep)(
         void *context);           /* The keyring, durably; after a failure it is as it was. */

@@ -33,10 +33,13 @@
 #include "doubt.h"
 #include "join.h"
 #include "membership_worker.h"
+#include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "reset_view.h"
 #include "standing.h"
+#include "store/command.h"
 
 #define LEAVE_DEADLINE_MS 30000U
 #define GIVE_UP_MS 15000U        /* Before the deadline, so that the reason is told. */

@@ -14,6 +14,8 @@
 #include "catalogue/cluster.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 
 #define LAST_WORDS_TIMEOUTS 1   /* Election time-outs of a leader's first moments. */
 #define SILENT_AFTER_TIMEOUTS 2 /* The same, until a node counts for no quorum. */

@@ -11,8 +11,10 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/daemon.h"
 #include "node/disk_watch.h"
+#include "protocol/methods.h"
 
 #define EVERY_MS 10000U    /* To each: a question is a TLS handshake on both sides. */
 #define EVERY_MS_BAD 3000U /* To one that was not well, or did not answer. */

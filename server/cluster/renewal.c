@@ -10,6 +10,7 @@
 #include "base/x509.h"
 #include "node/daemon.h"
 #include "node/issue.h"
+#include "store/command.h"
 
 #define OWN_EVERY_MS 2000  /* A comparison; */
 #define ALL_EVERY_MS 60000 /* but each certificate that is read costs some 0.1 ms. */

@@ -24,7 +24,9 @@
 #include "catalogue/cluster.h"
 #include "catalogue/maintenance.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 
 #define BATCH_COUNT_MAX 500
 #define BATCH_SIZE_MAX ((size_t)256 << 10U) /* Bytes of bodies; as a request they are longer. */

@@ -5,6 +5,9 @@
  */
 #include "standing.h"
 
+#include "node/ask_method.h"
+#include "protocol/methods.h"
+
 struct status standing_ask(struct daemon *daemon, uint64_t node_id,
                            const struct ask_question *question, struct ask **out)
 {

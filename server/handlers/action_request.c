@@ -20,8 +20,10 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/methods.h"
 #include "protocol/remedy.h"
 #include "store/block_expiry.h"
+#include "store/command.h"
 
 static struct slice state_name(uint64_t state)
 {

@@ -12,6 +12,9 @@
 #include "response/remedies.h"
 #include "store/store.h"
 
+struct action_ask;
+struct remedy_ask;
+
 struct action_request {
     uint8_t id[PIVOT_REQUEST_SIZE];
     struct slice reason;

@@ -13,6 +13,7 @@
 #include "reports/report_read.h"
 #include "search/case_marks.h"
 #include "store/alerts.h"
+#include "store/command.h"
 
 /* For all the alerts of one containment. */
 #define FINDING_MS 2000

@@ -12,6 +12,7 @@
 #include "handlers.h"
 #include "held_dangers.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "repair/restore_pause.h"
 #include "response/gateway.h"
 #include "response/remedy_form.h"

@@ -14,6 +14,7 @@
 #include "action_request.h"
 #include "node/call.h"
 #include "protocol/remedy_batch.h"
+#include "store/command.h"
 #include "store/entry.h"
 
 struct batch_request {

@@ -29,6 +29,7 @@
 #include "node/issue.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "store/command.h"
 
 #define TOKEN_TTL_DEFAULT_S 3600
 #define TOKEN_TTL_MIN_S 60

@@ -17,6 +17,7 @@
 #include "node/view_text.h"
 #include "protocol/note_list.h"
 #include "protocol/search_terms.h"
+#include "store/command.h"
 #include "store/mailbox.h"
 
 /* Below their level, no alerts must not look like a quiet day. */

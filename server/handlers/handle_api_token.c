@@ -14,6 +14,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/web_messages.h"
+#include "store/command.h"
 #include "store/web_access.h"
 
 #define DAY_MS UINT64_C(86400000)

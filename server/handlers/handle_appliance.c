@@ -12,6 +12,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "store/appliance.h"
+#include "store/command.h"
 
 struct status handle_appliance_list(struct call *call, const struct rpc_empty *in)
 {

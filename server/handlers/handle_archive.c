@@ -19,6 +19,7 @@
 #include "node/view_text.h"
 #include "protocol/archiving.h"
 #include "search/reads.h"
+#include "store/command.h"
 
 _Static_assert(RPC_ARCHIVE_CA_SIZE_MAX <= STORE_PEM_SIZE_MAX, "the state takes what the RPC does");
 

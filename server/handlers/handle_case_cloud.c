@@ -18,6 +18,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "reports/case_trend.h"
+#include "store/command.h"
 
 #define FIND_TEXT_MAX 200U /* Bytes; each may take three in the address. */
 

@@ -16,6 +16,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/record_action.h"
+#include "store/command.h"
 #include "store/mailbox.h"
 
 _Static_assert(STORE_CASE_ACTIONS_MAX + PIVOT_ROWS_MAX <= WAVE_ACTIONS_MAX, "an answer has all");

@@ -21,6 +21,7 @@
 #include "protocol/observable_table.h"
 #include "protocol/record.h"
 #include "reports/case_trend.h"
+#include "store/command.h"
 
 #define LIST_LIMIT_DEFAULT 100
 #define TITLE_UNITS_MAX 1024U /* UTF-16, as the cloud counts. */

@@ -10,6 +10,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "store/command.h"
 #include "store/web_access.h"
 
 #define DAY_MS UINT64_C(86400000)

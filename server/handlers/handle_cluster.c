@@ -23,6 +23,7 @@
 #include "node/view_text.h"
 #include "registration/registration_advice.h"
 #include "repair/resetter.h"
+#include "store/command.h"
 
 struct status handle_cluster_status(struct call *call, const struct rpc_empty *in)
 {

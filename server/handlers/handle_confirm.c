@@ -14,6 +14,7 @@
 #include "handlers.h"
 #include "node/daemon.h"
 #include "protocol/containment.h"
+#include "store/command.h"
 
 struct confirming {
     struct batch_request items; /* First. */

@@ -25,6 +25,7 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/methods.h"
 #include "protocol/observable_table.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
@@ -34,6 +35,7 @@
 #include "response/held_copies.h"
 #include "response/term.h"
 #include "search/reads.h"
+#include "store/command.h"
 #include "store/entry.h"
 #include "withheld_view.h"
 

@@ -13,6 +13,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "store/command.h"
 #include "store/seal.h"
 
 static struct codec_list view_features(struct call *call, const struct credential_view *credential)

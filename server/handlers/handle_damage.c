@@ -13,6 +13,7 @@
 #include "node/names.h"
 #include "repair/damage.h"
 #include "repair/rebuild.h"
+#include "store/command.h"
 
 struct status handle_cluster_rebuild(struct call *call, const struct rpc_rebuild *in)
 {

@@ -22,17 +22,20 @@
 #include "catalogue/search_notes.h"
 #include "handlers.h"
 #include "held_dangers.h"
+#include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_words.h"
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
+#include "protocol/methods.h"
 #include "protocol/note_list.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/search_terms.h"
 #include "reports/person_addresses.h"
 #include "reports/report_read.h"
+#include "store/command.h"
 
 /* Of a name, in a note. */
 #define NOTED_ADDRESSES_MAX 5

@@ -20,6 +20,7 @@
 #include "response/remedy_form.h"
 #include "response/term.h"
 #include "store/block_expiry.h"
+#include "store/command.h"
 
 /* ---- dictionary.add and dictionary.remove ---- */
 

@@ -12,6 +12,7 @@
 #include "protocol/directory_messages.h"
 #include "search/reads.h"
 #include "session.h"
+#include "store/command.h"
 
 #define ATTRIBUTE_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-"
 

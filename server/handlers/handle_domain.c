@@ -11,6 +11,7 @@
 #include "protocol/own_domains.h"
 #include "reports/domain_listing.h"
 #include "search/reads.h"
+#include "store/command.h"
 #include "store/domain_list.h"
 
 struct listing {

@@ -15,6 +15,7 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "response/readiness.h"
+#include "store/command.h"
 
 _Static_assert(RPC_ENTRIES_MAX == STORE_ENTRIES_MAX, "an answer has all entries");
 _Static_assert(RPC_ENTRY_CA_SIZE_MAX == STORE_ENTRY_CA_SIZE_MAX, "each CA can be stored");

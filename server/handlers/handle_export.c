@@ -12,8 +12,10 @@
 #include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/sighting.h"
 #include "retention/deletion_rules.h"
+#include "store/command.h"
 
 #define PAGE_LIMIT_DEFAULT 100
 

@@ -12,6 +12,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/gap_messages.h"
+#include "store/command.h"
 #include "store/gaps.h"
 
 /* A cover ends at most so far ahead of the clock. One misdated line must not fill the gaps of the next years. */

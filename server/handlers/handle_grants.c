@@ -17,6 +17,7 @@
 #include "node/view_text.h"
 #include "protocol/web_messages.h"
 #include "store/backup.h"
+#include "store/command.h"
 #include "store/directory.h"
 #include "store/web_access.h"
 

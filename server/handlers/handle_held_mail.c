@@ -23,11 +23,13 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/methods.h"
 #include "protocol/remedy.h"
 #include "response/gateway.h"
 #include "response/origin.h"
 #include "response/remedy_form.h"
 #include "response/sweep.h"
+#include "store/command.h"
 
 #define SPAN_DEFAULT_MS (30ULL * 24 * 3600 * 1000)
 

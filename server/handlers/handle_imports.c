@@ -16,6 +16,7 @@
 #include "retention/undo_choice.h"
 #include "search/reads.h"
 #include "store/archive.h"
+#include "store/command.h"
 #include "store/deletion_view.h"
 
 /* Then other reads get the thread. */

@@ -10,6 +10,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/cluster_key.h"
+#include "store/command.h"
 
 static bool is_silent(struct daemon *daemon, const struct consensus_status *raft, uint64_t node_id)
 {

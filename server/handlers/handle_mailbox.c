@@ -15,6 +15,7 @@
 #include "node/view_text.h"
 #include "protocol/mailbox_messages.h"
 #include "search/reads.h"
+#include "store/command.h"
 
 /* The link needs up to a second to notice its deadline. */
 #define DEADLINE_LEAD_MS 1000U

@@ -6,6 +6,7 @@
  */
 #include "handlers.h"
 #include "node/call.h"
+#include "store/command.h"
 
 struct status handle_next_probe(struct call *call, const struct rpc_name *in)
 {

@@ -17,6 +17,7 @@
 #include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "repair/comparer.h"
 #include "repair/damaged_files.h"
 

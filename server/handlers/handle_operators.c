@@ -17,6 +17,7 @@
 #include "node/daemon.h"
 #include "node/issue.h"
 #include "protocol/answer_words.h"
+#include "store/command.h"
 
 #define OPERATOR_DAYS_DEFAULT 365
 #define PAGE_LIMIT_DEFAULT 100

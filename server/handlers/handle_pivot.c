@@ -14,6 +14,7 @@
 #include "https/investigate.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
 #include "withheld_view.h"

@@ -17,6 +17,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/pivot.h"
+#include "store/command.h"
 
 #define OFFER_GOOD_MS 600000U
 #define ACTIONS_DEFAULT 50U

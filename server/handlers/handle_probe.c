@@ -8,6 +8,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 static const char *const modes[] = {
     [PROBE_CHECK] = "check", [PROBE_LEAVE] = "leave", [PROBE_CLEAN] = "clean"};

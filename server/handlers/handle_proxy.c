@@ -23,6 +23,7 @@
 #include "node/daemon.h"
 #include "protocol/web_messages.h"
 #include "session.h"
+#include "store/command.h"
 
 #define PREFIX_SIZE (sizeof RPC_PROXY_SECRET_PREFIX - 1)
 #define SECRET_SIZE (PREFIX_SIZE + 2 * (size_t)RPC_SECRET_SIZE)

@@ -23,6 +23,7 @@
 #include "node/daemon.h"
 #include "retention/intake.h"
 #include "search/reads.h"
+#include "store/command.h"
 
 /* The answer to a verdict on a file waits so long for its effect: some thousand messages. */
 #define VERDICT_WAIT_MS 5000U

@@ -12,8 +12,10 @@
 #include "catalogue/maintenance.h"
 #include "catalogue/setup.h"
 #include "handlers.h"
+#include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 #include "protocol/rpc_frame.h"
 #include "repair/lasting_key.h"
@@ -22,6 +24,7 @@
 #include "repair/restorer.h"
 #include "repair/sealed_snapshot.h"
 #include "repair/snapshotter.h"
+#include "store/command.h"
 
 struct status handle_cluster_position(struct call *call, const struct rpc_empty *in)
 {

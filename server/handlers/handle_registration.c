@@ -20,6 +20,7 @@
 #include "node/names.h"
 #include "registration/registrants.h"
 #include "registration/registration_ops.h"
+#include "store/command.h"
 
 #define REGISTRATION_TOKEN_SIZE_MAX 32 /* The appliances' manual; it says no more about its form. */
 

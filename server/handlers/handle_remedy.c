@@ -11,6 +11,7 @@
 #include "catalogue/remedies.h"
 #include "handlers.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 /* ---- remedy.progress ---- */
 

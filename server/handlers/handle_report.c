@@ -11,6 +11,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/methods.h"
 #include "protocol/observable_table.h"
 #include "reports/affected_people.h"
 #include "reports/held_mail.h"

@@ -8,6 +8,7 @@
 #include "node/daemon.h"
 #include "repair/restore_pause.h"
 #include "retention/deleter.h"
+#include "store/command.h"
 
 static struct status reply_with_settings(struct call *call, bool was_paused)
 {

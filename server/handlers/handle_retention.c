@@ -22,6 +22,7 @@
 #include "retention/deleter.h"
 #include "search/reads.h"
 #include "store/archive.h"
+#include "store/command.h"
 #include "store/imports.h"
 
 #define LOG_LINES_DEFAULT 100U

@@ -16,8 +16,10 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "search/reads.h"
 #include "session.h"
+#include "store/command.h"
 #include "token_call.h"
 
 static struct rpc_session view_of(const struct call *call, const struct session *session,

@@ -7,6 +7,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/setup_messages.h"
+#include "store/command.h"
 #include "store/setup_view.h"
 
 _Static_assert(RPC_SETUP_TEXT_SIZE_MAX == STORE_SETUP_TEXT_SIZE_MAX, "the state takes the texts");

@@ -15,6 +15,7 @@
 #include "reports/report_read.h"
 #include "reports/search_count.h"
 #include "reports/search_notes.h"
+#include "store/command.h"
 
 /* For finding out whether the search finds any stored record. */
 #define COUNTING_MS_MAX 500U

@@ -8,6 +8,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/web_messages.h"
+#include "store/command.h"
 #include "store/web_access.h"
 
 static bool is_known(const struct web_note_view *known, const struct rpc_web_report *report)

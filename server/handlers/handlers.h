@@ -14,7 +14,7 @@
 
 #include "base/slice.h"
 #include "base/status.h"
-#include "protocol/method_table.h"
+#include "protocol/methods.h"
 
 struct call;
 struct contained_mail;

@@ -11,6 +11,7 @@
 #include "response/remedy_form.h"
 #include "search/case_marks.h"
 #include "search/reads.h"
+#include "store/command.h"
 
 struct judging {
     struct read_job job; /* First. */

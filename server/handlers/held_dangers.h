@@ -13,6 +13,7 @@
 #include "store/store.h"
 #include "upkeep/action_target.h"
 
+struct remedy_ask;
 struct call;
 
 struct held_danger {

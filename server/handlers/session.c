@@ -23,9 +23,11 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "protocol/web_messages.h"
+#include "store/command.h"
 #include "store/directory.h"
 #include "token_call.h"
 

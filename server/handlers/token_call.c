@@ -15,6 +15,8 @@
 #include "catalogue/refusals.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 
 #define USE_EVERY_MS UINT64_C(3600000)
 #define USES_MAX 8U

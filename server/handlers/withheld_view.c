@@ -7,6 +7,7 @@
 
 #include "node/call.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 uint64_t withheld_view_omitted(struct call *call)
 {

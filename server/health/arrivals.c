@@ -9,6 +9,7 @@
 #include "base/crc32c.h"
 #include "node/daemon.h"
 #include "store/appliance.h"
+#include "store/command.h"
 
 #define PROPOSE_EVERY_MS 2000
 /* Older lines are an import. A day leaves room for a wrong time zone. */

@@ -13,7 +13,7 @@
 
 #include "feed_troubles.h"
 #include "protocol/appliances.h"
-#include "store/command.h"
+#include "store/values.h"
 
 struct daemon;
 

@@ -6,6 +6,7 @@
 #include "forecast.h"
 
 #include "base/number.h"
+#include "store/command.h"
 
 #define HORIZON_DAYS 3653U
 

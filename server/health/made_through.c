@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "node/view_text.h"
 #include "protocol/protocol.h"
+#include "store/command.h"
 #include "store/web_access.h"
 
 #define NAMES_SIZE_MAX STORE_NAME_SIZE_MAX /* Of one list; further names are only counted. */

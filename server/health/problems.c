@@ -22,6 +22,7 @@
 #include "repair/damaged_files.h"
 #include "repair/rebuild.h"
 #include "retention/deletion_rules.h"
+#include "store/command.h"
 #include "views.h"
 
 #define FILLED_PERCENT 80 /* From here on a limit is spoken of. */

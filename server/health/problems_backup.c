@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "catalogue/hosts.h"
 #include "problem_list.h"
+#include "store/command.h"
 
 /* The clocks of members may differ by this much before a backup counts as dated in the future. */
 #define FUTURE_MS UINT64_C(3600000)

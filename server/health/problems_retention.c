@@ -11,6 +11,7 @@
 #include "problem_list.h"
 #include "retention/intake.h"
 #include "store/archive.h"
+#include "store/command.h"
 
 #define WARNING_DAYS 7U
 

@@ -6,6 +6,7 @@
 #include "problem_list.h"
 
 #include "base/text.h"
+#include "store/command.h"
 
 /* What its program knows. A member that holds the level announces less. */
 static uint64_t known_level(const struct rpc_member *member)

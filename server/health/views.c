@@ -18,6 +18,7 @@
 #include "protocol/record.h"
 #include "protocol/sighting.h"
 #include "registration/registration_doubts.h"
+#include "store/command.h"
 #include "store/registration_method.h"
 
 struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena)

@@ -13,6 +13,7 @@
 #include "http_login.h"
 #include "json_read.h"
 #include "reason.h"
+#include "store/command.h"
 
 #define TOKEN_PATH "/iroh/oauth2/token"
 #define ORGANISATION_CLAIM "https://schemas.cisco.com/iroh/identity/claims/org/id"

@@ -17,7 +17,7 @@
 #include "http_client.h"
 #include "reason.h"
 #include "region.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define OAUTH_TOKEN_SIZE_MAX 8192 /* Bytes; 1 to 2 KB are seen. */
 #define OAUTH_LIFETIME_S_MAX 3600

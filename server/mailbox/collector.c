@@ -12,6 +12,7 @@
 #include "catalogue/mailbox.h"
 #include "node/daemon.h"
 #include "store/appliance.h"
+#include "store/command.h"
 
 #define REST_MS 30000U
 /* A directory locks an account after a few wrong passwords in a short time. */

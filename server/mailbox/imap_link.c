@@ -20,6 +20,7 @@
 #include "https/oauth_grant.h"
 #include "imap_text.h"
 #include "protocol/mail_reader.h"
+#include "store/mailbox_commands.h"
 
 #define RESPONSES_SIZE_MAX (1U << 20U)
 /* The largest message needs 1.4 Mbit/s. */

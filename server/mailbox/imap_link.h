@@ -18,6 +18,7 @@
 #include "base/secret.h"
 #include "https/http_client.h"
 #include "store/mailbox.h"
+#include "store/mailbox_commands.h"
 
 /* Messages in one search. libcurl 7.88 silently cuts a long line of a response. */
 #define IMAP_WINDOW_MAX 100

@@ -23,9 +23,11 @@
 #include "report_match.h"
 #include "reports/affected_links.h"
 #include "search/case_marks.h"
+#include "store/alert_commands.h"
 #include "store/alerts.h"
 #include "store/appliance.h"
 #include "store/mailbox.h"
+#include "store/mailbox_commands.h"
 #include "waiting_reports.h"
 
 /* The clocks of a gateway and a mail server may differ by so much. */

@@ -22,6 +22,7 @@
 #include "protocol/triage.h"
 #include "reports/domain_listing.h"
 #include "reports/report.h"
+#include "store/mailbox_commands.h"
 
 /* So many emails of one report are examined. Each counts as a report of its own. */
 #define SORTER_EMAILS_MAX 10

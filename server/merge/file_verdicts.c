@@ -19,6 +19,7 @@
 #include "base/alloc.h"
 #include "base/log.h"
 #include "base/state_machine.h"
+#include "store/command.h"
 
 #define RELOAD_MS UINT64_C(3600000)
 #define RETRY_MS 10000U

@@ -46,6 +46,8 @@
 #include "file_sweep.h"
 #include "ingest.h"
 
+struct command;
+
 #define FILE_VERDICTS_FILES_MAX 10000U
 #define FILE_ALERT_LIFE_MS UINT64_C(86400000)
 

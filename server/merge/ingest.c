@@ -28,6 +28,7 @@
 #include "consensus/consensus.h"
 #include "protocol/record_tls.h"
 #include "record_revision.h"
+#include "store/command.h"
 
 /* Of one submission; ingest.h says what happens beyond it. */
 #define REPEATS_MAX 32U

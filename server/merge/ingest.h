@@ -117,6 +117,8 @@
 #include "record_puts.h"
 #include "store/retention_view.h"
 
+struct command;
+
 /* What the submissions of one node share. Zero-initialised is empty. */
 struct ingest_list {
     /* Batches that are proposed and have no outcome yet, the oldest first. */

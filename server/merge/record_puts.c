@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "catalogue/record_checks.h"
 #include "record_revision.h"
+#include "store/command.h"
 #include "zone_shift.h"
 
 /* Bytes of msgpack around the texts of a put and of a key, at most. */

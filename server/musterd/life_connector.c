@@ -8,7 +8,9 @@
 #include "https/reason.h"
 #include "life.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/names.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 
 static void fail_question(struct life *life, struct status reason)

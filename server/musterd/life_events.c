@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "merge/scanned_threats.h"
+#include "store/command.h"
 
 /* ---- What the workers ask ---- */
 

@@ -29,6 +29,7 @@
 #include "repair/snapshotter.h"
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
+#include "store/command.h"
 
 #define MIB ((size_t)1 << 20U)
 

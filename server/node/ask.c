@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "ask_method.h"
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "base/secret.h"

@@ -73,11 +73,6 @@ struct ask_question {
 MUST_USE struct status ask_start(struct uv_loop_s *loop, struct tls_context *tls,
                                  const struct ask_question *question, struct ask **out);
 
-/* The same from this node, of a method of the admin RPC whose params are `params`; `request` and `compose`
- * are empty. On failure `out` is NULL. */
-MUST_USE struct status ask_method(struct daemon *daemon, enum rpc_method method, const void *params,
-                                  const struct ask_question *question, struct ask **out);
-
 /* Give up: `done` is not called. */
 void ask_cancel(struct ask *ask);
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ask_method.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -22,6 +23,7 @@
 #include "daemon.h"
 #include "protocol/answer_notes.h"
 #include "protocol/rpc_failure.h"
+#include "store/command.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
 

@@ -20,9 +20,12 @@
 #include "consensus/consensus.h"
 #include "protocol/protocol.h"
 #include "protocol/rpc_frame.h"
+#include "store/refusal.h"
 #include "store/seal.h"
 #include "store/store.h"
 
+struct rpc_method_row;
+struct command;
 struct call;
 struct daemon;
 
@@ -164,13 +167,6 @@ struct status call_change(struct call *call, struct command *command, const char
 
 /* The same, but answer with `result`, which lies in the call's arena. */
 struct status call_change_reply(struct call *call, struct command *command, const void *result);
-
-/*
- * Make another call on this node, as `caller`. Unless this fails, `answer` gets the frame; its call has
- * this one as its `connection`, and it must release this one.
- */
-MUST_USE struct status call_ask(struct call *call, enum rpc_method method, struct slice params,
-                                const struct caller *caller, call_answer answer);
 
 /* Encrypt a secret for a command, with the cluster key in use. An empty secret leaves `out` empty. */
 MUST_USE struct status call_seal(const struct call *call, struct seal_purpose purpose,

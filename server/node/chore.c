@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/state_machine.h"
 #include "daemon.h"
+#include "store/command.h"
 
 /* A chore is IDLE during its steps on the loop. */
 static const unsigned moves[CHORE_STATE_COUNT] = {
@@ -155,7 +156,8 @@ void chore_step(struct chore *chore, uint64_t now_ms)
         row->refresh(chore, now_ms);
     }
     if (row->begin == NULL || !has_role(chore) || now_ms < chore->next_at_ms ||
-        (row->needs_command != 0 && !store_takes(daemon->store, row->needs_command))) {
+        (row->needs_command != 0 &&
+         !store_takes(daemon->store, (enum command_type)row->needs_command))) {
         return;
     }
     if (row->interval_ms != 0) {

@@ -39,6 +39,7 @@
 
 #include "store/store.h"
 
+struct command;
 struct chore;
 struct daemon;
 
@@ -47,8 +48,8 @@ struct chore_row {
     /* For the log. */
     const char *name;
     bool needs_leader;
-    /* Unless 0, no turn begins until the cluster's level allows this command. */
-    enum command_type needs_command;
+    /* Unless 0, no turn begins until the cluster's level allows this command, an enum command_type. */
+    unsigned needs_command;
     /* It is not stepped during the pause after a restore (repair/restore_pause.h). */
     bool needs_resume;
     /* The store is flushed before `work`, because a thread reads only what was flushed. */

@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "base/x509.h"
 #include "catalogue/cluster.h"
+#include "store/command.h"
 #include "view_text.h"
 
 /* ---- What the program does when asked ---- */

@@ -23,6 +23,7 @@
 #include "store/store.h"
 #include "suspension.h"
 
+struct command;
 struct access_log;
 struct alerter;
 struct announcer;

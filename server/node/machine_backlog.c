@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "daemon.h"
+#include "store/command.h"
 #include "store/retention_view.h"
 
 /* An entry may carry a record that is deleted the next day, as in an import of old logs, or in a block that is compressed

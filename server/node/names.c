@@ -5,6 +5,8 @@
  */
 #include "names.h"
 
+#include "store/refusal.h"
+
 static const char *const registration_states[] = {
     [REGISTRATION_DISABLED] = "disabled",           [REGISTRATION_ENABLED] = "enabled",
     [REGISTRATION_REGISTERING] = "registering",     [REGISTRATION_REGISTERED] = "registered",

@@ -7,7 +7,8 @@
 #define SERVER_NAMES_H
 
 #include "consensus/consensus.h"
-#include "store/command.h"
+#include "store/refusal.h"
+#include "store/values.h"
 
 /* All never NULL; "unknown" for a number that is none of them. */
 const char *standing_name(uint64_t standing);

@@ -9,6 +9,7 @@
 #include "node/names.h"
 #include "node/view_text.h"
 #include "registration_ops.h"
+#include "store/command.h"
 
 #define MAY_HAVE_MISSED                                                                            \
     "compare `muster registration status` with the portal afterwards, then run `muster "           \

@@ -10,6 +10,7 @@
 #define SERVER_REGISTRATION_OPS_H
 
 #include "node/call.h"
+#include "store/command.h"
 #include "store/store.h"
 
 #define REGISTRATION_IF_LOST                                                                       \

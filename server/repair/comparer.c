@@ -21,9 +21,12 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "rebuild.h"
+#include "store/command.h"
 
 #define CHECKPOINT_EVERY_MS 5000U
 #define CHECKPOINT_ENTRIES STORE_DIGEST_EVERY /* Sooner after so many entries, */

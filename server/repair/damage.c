@@ -21,7 +21,7 @@
 #include "base/text.h"
 #include "node/identity.h"
 #include "node/sealed_file.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define MARK_NAME "damaged"
 #define CONTACTS_NAME "contacts"

@@ -27,9 +27,12 @@
 #include "cluster/doubt.h"
 #include "damage.h"
 #include "node/ask.h"
+#include "node/ask_method.h"
 #include "node/daemon.h"
 #include "node/inspector.h"
 #include "node/names.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 
 #define ASK_EVERY_MS 500U       /* While the cluster is at it. */
 #define ASK_AGAIN_MS 3000U      /* After a failure. */

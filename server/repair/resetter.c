@@ -16,6 +16,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "store/refusal.h"
 
 struct resetter {
     struct daemon *daemon;

@@ -14,6 +14,7 @@
 #include "protocol/withheld.h"
 #include "store/alerts.h"
 #include "store/archive.h"
+#include "store/command.h"
 #include "store/entry.h"
 #include "store/mailbox.h"
 #include "store/retention_view.h"

@@ -19,6 +19,7 @@
 #ifndef SERVER_RESTORE_PAUSE_H
 #define SERVER_RESTORE_PAUSE_H
 
+#include "protocol/methods.h"
 #include "protocol/resume_messages.h"
 #include "store/store.h"
 

@@ -20,6 +20,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "piece_receiver.h"
+#include "protocol/methods.h"
 #include "restore_plan.h"
 #include "sealed_snapshot.h"
 #include "succession.h"

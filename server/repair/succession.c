@@ -27,6 +27,7 @@
 #include "heir.h"
 #include "node/identity.h"
 #include "node/machine.h"
+#include "store/command.h"
 
 static void note_step(const struct heir *heir, const char *step)
 {

@@ -10,6 +10,7 @@
 #include "protocol/value_question.h"
 #include "ranked_values.h"
 #include "report.h"
+#include "store/command.h"
 
 #define TURN_MS 1000
 #define REST_MS 5000

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "protocol/answer_notes.h"
 #include "protocol/markdown.h"
+#include "protocol/methods.h"
 #include "protocol/withheld.h"
 #include "search_notes.h"
 

@@ -13,6 +13,7 @@
 #include "catalogue/remedies.h"
 #include "https/reason.h"
 #include "remedy_form.h"
+#include "store/command.h"
 #include "sweep.h"
 
 #define COPIES_MAX 100

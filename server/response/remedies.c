@@ -32,6 +32,7 @@
 #include "node/daemon.h"
 #include "remedy_form.h"
 #include "store/block_expiry.h"
+#include "store/command.h"
 
 /* Actions that one step reads. It never stops within a batch, whose copies are grouped. */
 #define FOLLOW_MAX 100

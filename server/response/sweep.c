@@ -6,6 +6,7 @@
 #include "sweep.h"
 
 #include "base/text.h"
+#include "store/command.h"
 
 #define MINUTE_MS UINT64_C(60000)
 /* A page repeats this part of the one before: 5 rows of 100. */

@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "deletion_choice.h"
 #include "node/daemon.h"
+#include "store/command.h"
 
 #define REST_MS 1000U
 

@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "protocol/record.h"
 #include "store/archive.h"
+#include "store/command.h"
 
 /* Of the map. A store that is fuller cannot take new mail, so no plan waits above this. */
 #define HELD_PERCENT_MAX 94U

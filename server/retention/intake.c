@@ -10,6 +10,7 @@
 #include "protocol/protocol.h"
 #include "protocol/record.h"
 #include "store/archive.h"
+#include "store/command.h"
 
 /* Of the store's size. Records are taken up to so far above the limit, while the deleter works; the rest is for
  * LMDB, which copies the pages that it changes. */

@@ -8,6 +8,8 @@
 
 #include "deleter.h"
 
+struct records_put;
+
 struct intake {
     struct store *store;
     const struct config *config;

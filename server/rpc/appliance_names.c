@@ -12,6 +12,7 @@
 #include "catalogue/search_text.h"
 #include "health/arrivals.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/search_params.h"
 #include "protocol/search_terms.h"
 #include "store/appliance.h"

@@ -34,6 +34,7 @@
 #include "mixed.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 #include "repair/restore_pause.h"
 #include "rpc_turns.h"

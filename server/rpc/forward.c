@@ -39,6 +39,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/machine_pieces.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 

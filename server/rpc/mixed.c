@@ -20,10 +20,12 @@
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_level.h"
 #include "protocol/search_params.h"
 #include "protocol/search_results.h"
 #include "protocol/web_messages.h"
+#include "store/command.h"
 
 #define UNMIXED_LEVEL 2
 #define SEARCHING_REPORTS_LEVEL 4

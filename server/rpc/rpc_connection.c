@@ -28,6 +28,7 @@
 #include "catalogue/requests.h"
 #include "dispatch.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 #include "repair/snapshotter.h"
 #include "rpc_caller.h"

@@ -19,6 +19,7 @@
 #include "archive/archive_reach.h"
 #include "merge/ingest.h"
 #include "node/chore.h"
+#include "store/command.h"
 
 /* Actions of one turn. */
 #define RECORDER_TURN_MAX 128U

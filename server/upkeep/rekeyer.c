@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "merge/message_story.h"
 #include "retention/deletion_rules.h"
+#include "store/command.h"
 
 /* This runs on the loop: bytes of records that one command reads, and of keys that it carries. */
 #define READ_SIZE_MAX ((size_t)2 << 20U)

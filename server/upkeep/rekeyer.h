@@ -10,6 +10,8 @@
 
 #include "store/store.h"
 
+struct index_rekey;
+
 /* Zero-initialised is ready. */
 struct rekeyer {
     /* Each of these is logged once. */

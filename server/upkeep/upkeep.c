@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "node/daemon.h"
+#include "store/command.h"
 #include "store/retention_view.h"
 
 #define REST_MS 1000

@@ -13,6 +13,7 @@
 #include "rows/block_expiry_row.h"
 #include "rows/case_row.h"
 #include "rows/entry_row.h"
+#include "store/command.h"
 
 static const struct codec_field action_ask_fields[] = {
     CODEC_FIELD(struct action_ask, 1, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),

@@ -6,6 +6,8 @@
 #include "apply.h"
 #include "precondition.h"
 #include "rows/alert_row.h"
+#include "store/alert_commands.h"
+#include "store/refusal.h"
 
 /* ---- Alerts ---- */
 

@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "rows/appliance_row.h"
+#include "store/command.h"
 
 static const struct codec_field arrival_fields[] = {
     CODEC_FIELD(struct appliance_arrival, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),

@@ -8,6 +8,7 @@
 #include "precondition.h"
 #include "rows/archive_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 static bool has_ledger(struct txn *txn)
 {

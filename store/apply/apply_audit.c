@@ -8,6 +8,7 @@
 
 #include "apply.h"
 #include "audit.h"
+#include "store/command.h"
 
 static const struct codec_field audit_trim_fields[] = {
     CODEC_FIELD(struct audit_trim, 1, sequence, CODEC_U64, UINT64_MAX),

@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "rows/backup_row.h"
+#include "store/refusal.h"
 
 static struct cluster_view cluster_of(struct apply *apply)
 {

@@ -21,6 +21,7 @@
 #include "rows/case_step.h"
 #include "rows/command_fields.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 /* The code of an error that apply finds itself. Its English is spelt out beside it, because all releases must store the
  * same bytes, whatever their catalogue says. */

@@ -8,6 +8,7 @@
 #include "precondition.h"
 #include "rows/case_difference.h"
 #include "rows/case_row.h"
+#include "store/command.h"
 
 /* The request was made before: it has its outcome already. */
 static bool is_repeated(struct apply *apply, enum command_type type, struct slice request)

@@ -10,6 +10,7 @@
 #include "rows/leftover_row.h"
 #include "rows/report_count_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 #define CLUSTER_ID_SIZE 32 /* Hex digits. */
 #define TOKEN_ID_SIZE 16   /* Hex digits. */

@@ -9,6 +9,7 @@
 #include "rows/identity_pages.h"
 #include "rows/record_store.h"
 #include "search/search_index.h"
+#include "store/refusal.h"
 
 /* zstd adds less than a hundredth to what it cannot compress. */
 #define FRAME_SIZE_MAX (BLOCK_SIZE_MAX + BLOCK_SIZE_MAX / 64)

@@ -7,6 +7,7 @@
 #include "organisation.h"
 #include "precondition.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 static bool find_credential(struct apply *apply, struct slice name, struct credential_view *out)
 {

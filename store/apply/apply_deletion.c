@@ -14,6 +14,7 @@
 #include "rows/refused_row.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 #define NUMBER(tag, member)                                                                        \
     CODEC_OPTIONAL(struct records_delete, tag, member, CODEC_U64, UINT64_MAX)

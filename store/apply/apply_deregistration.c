@@ -8,6 +8,7 @@
 #include "leftovers.h"
 #include "precondition.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 static const struct codec_field deregistration_begin_fields[] = {
     CODEC_FIELD(struct deregistration_begin, 1, epoch, CODEC_U64, UINT64_MAX),

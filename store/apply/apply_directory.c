@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "precondition.h"
 #include "rows/directory_row.h"
+#include "store/command.h"
 
 static const struct codec_field directory_enable_fields[] = {
     CODEC_NESTED(struct directory_enable, 1, place, CODEC_MESSAGE, 0, &directory_place_codec),

@@ -12,6 +12,7 @@
 #include "rows/entry_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 /* An empty entry at the place of its name. NULL when memory runs out. */
 static struct appliance_entry *insert(struct txn *txn, struct entries_view *view, struct slice name)

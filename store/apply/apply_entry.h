@@ -8,6 +8,9 @@
 #define STORE_APPLY_ENTRY_H
 
 #include "apply.h"
+#include "store/refusal.h"
+
+struct member_admit;
 
 enum refusal entries_check_join(struct apply *apply, const struct member_admit *admit);
 

@@ -16,6 +16,7 @@
 #include "search/inventory.h"
 #include "search/search_block.h"
 #include "search/search_index.h"
+#include "store/command.h"
 
 /* Ascending, and within what the answer covers. */
 static bool rejects_are_sound(const struct export_advance *advance)

@@ -9,6 +9,8 @@
 #include "apply.h"
 #include "rows/gap_row.h"
 #include "rows/rows.h"
+#include "store/gap_commands.h"
+#include "store/refusal.h"
 
 /* Logs have whole seconds, so a file that ends at 10:00:00 is continued by one that begins at 10:00:01. */
 #define JOINT_MS 1000U

@@ -9,6 +9,7 @@
 #include "rows/deletion_row.h"
 #include "rows/import_row.h"
 #include "rows/refused_row.h"
+#include "store/command.h"
 
 static const struct codec_field record_fields[] = {
     CODEC_OPTIONAL(struct refused_record, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),

@@ -15,6 +15,7 @@
 #include "precondition.h"
 #include "rows/rows.h"
 #include "rows/sealed_rows.h"
+#include "store/command.h"
 #include "store/seal.h"
 
 bool key_holder_find(const struct codec_list *holders, uint64_t node_id, struct key_holder *out)

@@ -15,6 +15,7 @@
 #include "rows/case_row.h"
 #include "rows/mailbox_row.h"
 #include "rows/report_count_row.h"
+#include "store/command.h"
 
 static const struct codec_field mailbox_enable_fields[] = {
     CODEC_NESTED(struct mailbox_enable, 1, place, CODEC_MESSAGE, 0, &mailbox_place_codec),

@@ -14,6 +14,7 @@
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 /* Removed members are remembered, so that they can be told; beyond so many rows the one removed
  * first is forgotten. */

@@ -10,6 +10,7 @@
 #include "apply.h"
 #include "rows/rows.h"
 #include "search/inventory.h"
+#include "store/command.h"
 
 bool export_is_enabled(uint64_t consent, const struct registration_view *registration)
 {

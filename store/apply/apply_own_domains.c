@@ -5,6 +5,7 @@
  */
 #include "apply.h"
 #include "rows/command_fields.h"
+#include "store/command.h"
 
 #define OWN_DOMAINS_KEY "own_domains"
 

@@ -13,6 +13,7 @@
 #include "rows/rows.h"
 #include "search/inventory.h"
 #include "search/search_index.h"
+#include "store/command.h"
 
 static bool record_is_sound(const struct record_put *put)
 {

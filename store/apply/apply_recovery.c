@@ -13,6 +13,7 @@
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 static uint64_t now_ms(const struct apply *apply)
 {

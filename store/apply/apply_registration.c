@@ -40,6 +40,7 @@
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 void registration_enter(struct apply *apply, struct registration_view *registration,
                         enum registration_state state)

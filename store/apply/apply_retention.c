@@ -7,6 +7,7 @@
 #include "expiry.h"
 #include "rows/retention_row.h"
 #include "search/search_purge.h"
+#include "store/command.h"
 
 static const struct codec_field retention_set_fields[] = {
     CODEC_OPTIONAL(struct retention_set, 1, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1),

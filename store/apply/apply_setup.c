@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "precondition.h"
 #include "rows/command_fields.h"
+#include "store/command.h"
 
 #define SETUP_KEY "setup"
 

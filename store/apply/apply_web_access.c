@@ -6,6 +6,7 @@
 #include "apply.h"
 #include "precondition.h"
 #include "rows/web_access_row.h"
+#include "store/command.h"
 
 /* The index of the token of that name; the count if there is none. */
 static size_t find_token(struct codec_list tokens, struct slice name)

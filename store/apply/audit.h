@@ -13,6 +13,7 @@
 #define STORE_AUDIT_H
 
 #include "db/txn.h"
+#include "store/command.h"
 #include "store/store.h"
 
 #define AUDIT_TARGET_SIZE 256

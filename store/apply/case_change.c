@@ -9,6 +9,7 @@
 
 #include "rows/case_difference.h"
 #include "rows/case_row.h"
+#include "store/command.h"
 
 /* A copy with room for some more items; without items if memory runs out, which is latched. */
 static void *grow(struct apply *apply, const struct codec_list *list, size_t more, size_t size)

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "apply.h"
+#include "store/command.h"
 
 static void compare(struct txn *txn, const struct checkpoint *checkpoint)
 {

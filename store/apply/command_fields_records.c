@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rows/command_fields.h"
+#include "store/command.h"
 
 static const struct codec_field index_key_fields[] = {
     CODEC_FIELD(struct index_key, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),

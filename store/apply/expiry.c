@@ -12,6 +12,7 @@
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 /* Records that one command reads before it begins no further lot, and before it leaves a lot unfinished. */
 #define READS_OF_STEP 2000U

@@ -12,7 +12,9 @@
 #define STORE_EXPIRY_H
 
 #include "db/txn.h"
-#include "store/command.h"
+#include "store/values.h"
+
+struct records_expire;
 
 /* Returns how many records were deleted. */
 uint64_t expiry_run(struct txn *txn, uint64_t now_ms, const struct records_expire *expire);

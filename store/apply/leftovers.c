@@ -10,6 +10,7 @@
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 void leftovers_drop(struct apply *apply, struct registration_view *registration)
 {

@@ -7,6 +7,7 @@
 
 #include "rows/case_row.h"
 #include "rows/rows.h"
+#include "store/command.h"
 
 bool organisation_is_known(struct slice organisation)
 {

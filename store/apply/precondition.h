@@ -20,6 +20,7 @@
 #define STORE_PRECONDITION_H
 
 #include "apply.h"
+#include "store/command.h"
 
 /* REFUSAL_NONE if the command may be carried out. */
 enum refusal precondition_check(struct apply *apply, const struct command *command);

@@ -3,9 +3,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "store/command.h"
+#include "store/values.h"
 
 #include "catalogue/refusals.h"
+#include "store/refusal.h"
 
 static const char *const codes[REFUSAL_COUNT] = {
     [REFUSAL_NONE] = CODE_REFUSAL_DONE,

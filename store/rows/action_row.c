@@ -10,6 +10,7 @@
 
 #include "case_row.h"
 #include "command_fields.h"
+#include "store/command.h"
 
 static const struct codec_field outcome_fields[] = {
     CODEC_FIELD(struct remedy_outcome, 1, appliance, CODEC_TEXT, STORE_NAME_SIZE_MAX),

@@ -10,6 +10,8 @@
 #include "base/array.h"
 #include "base/text.h"
 #include "command_fields.h"
+#include "store/alert_commands.h"
+#include "store/mailbox_commands.h"
 
 /* ---- Findings ---- */
 

@@ -7,6 +7,8 @@
 
 #include <stdio.h>
 
+#include "store/command.h"
+
 static const struct codec_field place_fields[] = {
     CODEC_OPTIONAL(struct archive_place, 1, urls, CODEC_TEXT, STORE_ARCHIVE_URLS_SIZE_MAX),
     CODEC_OPTIONAL(struct archive_place, 2, prefix, CODEC_TEXT, STORE_NAME_SIZE_MAX),

@@ -9,6 +9,9 @@
 #include "db/txn.h"
 #include "store/archive.h"
 
+struct archive_expire;
+struct archive_month;
+
 /* Of the cluster: from it on the row has a ledger. */
 #define ARCHIVE_LEDGER_LEVEL 4
 

@@ -22,6 +22,7 @@
 #define STORE_CASE_ROW_H
 
 #include "db/txn.h"
+#include "store/command.h"
 #include "store/store.h"
 
 #define CASE_PERSONS_MAX 128 /* Whose current case is known. */

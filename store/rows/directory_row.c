@@ -5,6 +5,8 @@
  */
 #include "directory_row.h"
 
+#include "store/command.h"
+
 static const struct codec_field place_fields[] = {
     CODEC_OPTIONAL(struct directory_place, 1, urls, CODEC_TEXT, STORE_DIRECTORY_SIZE_MAX),
     CODEC_OPTIONAL(struct directory_place, 2, ca_pem, CODEC_TEXT, STORE_PEM_SIZE_MAX),

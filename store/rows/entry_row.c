@@ -9,7 +9,8 @@
 #include <strings.h>
 
 #include "base/array.h"
-#include "store/command.h"
+#include "store/refusal.h"
+#include "store/values.h"
 
 static const struct codec_field entry_access_fields[] = {
     CODEC_FIELD(struct entry_access, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),

@@ -9,6 +9,7 @@
 
 #include "archive_row.h"
 #include "retention_row.h"
+#include "store/gap_commands.h"
 
 #define NUMBER(type, tag, member) CODEC_OPTIONAL(struct type, tag, member, CODEC_U64, UINT64_MAX)
 

@@ -7,6 +7,7 @@
 #define STORE_GAP_ROW_H
 
 #include "db/txn.h"
+#include "store/gap_commands.h"
 #include "store/gaps.h"
 
 extern const struct codec log_reader_codec;

@@ -7,6 +7,8 @@
 
 #include <stdio.h>
 
+#include "store/mailbox_commands.h"
+
 static const struct codec_field place_fields[] = {
     CODEC_OPTIONAL(struct mailbox_place, 1, url, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct mailbox_place, 2, ca_pem, CODEC_TEXT, STORE_PEM_SIZE_MAX),

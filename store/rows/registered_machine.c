@@ -7,6 +7,7 @@
 
 #include "entry_row.h"
 #include "rows.h"
+#include "store/command.h"
 
 const struct member *member_find_serial(const struct codec_list *members, struct slice serial)
 {

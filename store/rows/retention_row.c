@@ -6,6 +6,7 @@
 #include "retention_row.h"
 
 #include "record_store.h"
+#include "store/command.h"
 
 #define NUMBER(tag, member) CODEC_OPTIONAL(struct retention_row, tag, member, CODEC_U64, UINT64_MAX)
 

@@ -6,6 +6,7 @@
 #include "rows.h"
 
 #include "leftover_row.h"
+#include "store/command.h"
 
 static const struct codec_field cluster_fields[] = {
     CODEC_FIELD(struct cluster_view, 1, cluster_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),

@@ -16,6 +16,7 @@
 #include "entry_row.h"
 #include "mailbox_row.h"
 #include "rows.h"
+#include "store/command.h"
 
 /* The fields of all rows that hold them. */
 struct sealed_rows {

@@ -5,6 +5,7 @@
  */
 #include "web_access_row.h"
 #include "command_fields.h"
+#include "store/command.h"
 
 struct list_row {
     struct codec_list items;

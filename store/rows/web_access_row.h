@@ -9,6 +9,8 @@
 #include "rows.h"
 #include "store/web_access.h"
 
+struct proxy_enable;
+
 /* Of struct api_token_view. */
 struct codec_list api_tokens_get(struct txn *txn);
 void api_tokens_put(struct txn *txn, struct codec_list tokens);

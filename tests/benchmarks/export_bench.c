@@ -13,6 +13,7 @@
 #include <sys/resource.h>
 
 #include "base/clock.h"
+#include "store/command.h"
 
 #define RECORDS_DEFAULT 60000
 

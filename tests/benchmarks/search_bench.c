@@ -23,6 +23,7 @@
 #include <time.h>
 
 #include "sqlite_rival.h"
+#include "store/command.h"
 #include "store/selection.h"
 #include "store/store.h"
 

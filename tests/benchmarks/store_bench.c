@@ -18,6 +18,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "store/command.h"
 #include "store/store.h"
 
 #define BODY_SIZE 256

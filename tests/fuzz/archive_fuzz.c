@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "fuzz_input.h"
 #include "json_read.h"
+#include "store/command.h"
 
 #define BYTES_MAX 4096
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "fuzz_store.h"
+#include "store/command.h"
 
 #define COMMANDS_MAX 6
 #define RAW_SHARE 32U /* Of 256 commands. */

@@ -13,6 +13,7 @@
 #include "identity_pages.h"
 #include "search_block.h"
 #include "search_index.h"
+#include "store/command.h"
 #include "store_script.h"
 
 #define STEPS 300

@@ -10,6 +10,8 @@
 #include "fuzz_value.h"
 #include "store_state.h"
 
+struct command;
+
 /* The store, made at the first call, with its write transaction open. */
 struct store *fuzz_store_begin(void);
 

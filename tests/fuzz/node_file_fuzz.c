@@ -22,7 +22,7 @@
 #include "identity.h"
 #include "saved_life.h"
 #include "sealed_file.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define FILE_SIZE_MAX 8192
 #define PATH_SIZE 1024

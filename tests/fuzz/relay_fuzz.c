@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "fuzz_input.h"
+#include "protocol/methods.h"
 #include "protocol/relay.h"
 #include "web/web_relay.h"
 

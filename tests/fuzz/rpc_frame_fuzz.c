@@ -14,6 +14,7 @@
 #include "base/skim.h"
 #include "client/json_view.h"
 #include "fuzz_value.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "protocol/record.h"
 #include "protocol/rpc_frame.h"

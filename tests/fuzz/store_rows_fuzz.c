@@ -17,6 +17,7 @@
 #include "rows.h"
 #include "search_block.h"
 #include "selection_private.h"
+#include "store/command.h"
 #include "store_state.h"
 
 #define VALUE_SIZE_MAX 8192

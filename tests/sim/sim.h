@@ -31,7 +31,7 @@
 #include "guard.h"
 #include "hearing.h"
 #include "sim_disk.h"
-#include "store/command.h"
+#include "store/values.h"
 
 #define SIM_NODES_MAX 50U
 #define SIM_VOTERS_MAX 7U /* At the start. */

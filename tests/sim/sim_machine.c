@@ -22,6 +22,7 @@
 
 #include "raft_view.h"
 #include "sim.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "whole.h"
 

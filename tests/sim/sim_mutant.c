@@ -13,6 +13,7 @@
 #include "base/crc32c.h"
 #include "log_io.h"
 #include "sim.h"
+#include "store/command.h"
 #include "store/store.h"
 #include "wal_state.h"
 

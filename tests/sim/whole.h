@@ -35,6 +35,8 @@
 #include "read_rounds.h"
 #include "sim.h"
 
+struct command;
+
 /* Devices are registered in the simulated cloud's way only where this is set. */
 #define WHOLE_EXCHANGE_URL "https://exchange.example"
 

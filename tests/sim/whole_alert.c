@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "store/alerts.h"
+#include "store/command.h"
 #include "whole.h"
 
 #define CAMPAIGNS_MAX 40U

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "casebook_json.h"
+#include "store/command.h"
 #include "whole_cases.h"
 
 struct question {

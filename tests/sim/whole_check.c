@@ -8,6 +8,7 @@
 
 #include "names.h"
 #include "raft_view.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "whole_cases.h"
 

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "rekeyer.h"
+#include "store/command.h"
 #include "whole.h"
 
 #define PAUSE_MS_MAX 1500U

@@ -6,6 +6,7 @@
  */
 #include <stdlib.h>
 
+#include "store/command.h"
 #include "whole.h"
 
 #define PATIENCE_MS 5000U

@@ -17,6 +17,7 @@
 
 #include "admission.h"
 #include "names.h"
+#include "store/command.h"
 #include "whole.h"
 
 #define PATIENCE_MS 15000U

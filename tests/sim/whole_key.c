@@ -15,6 +15,7 @@
 
 #include "base/random.h"
 #include "key_wrap.h"
+#include "store/command.h"
 #include "whole.h"
 
 #define TICK_MS 100U

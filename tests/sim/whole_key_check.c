@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "key_wrap.h"
+#include "store/command.h"
 #include "store/seal.h"
 #include "whole.h"
 

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "store/command.h"
 #include "store/seal.h"
 #include "whole.h"
 

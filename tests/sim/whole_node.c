@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "raft_view.h"
+#include "store/command.h"
 #include "store/seal.h"
 #include "whole.h"
 

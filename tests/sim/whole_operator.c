@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "store/command.h"
 #include "store/seal.h"
 #include "whole.h"
 

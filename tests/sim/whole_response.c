@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cloud_pivot.h"
+#include "store/command.h"
 #include "whole_cases.h"
 
 #define ROUTE                                                                                      \

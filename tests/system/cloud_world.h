@@ -15,6 +15,7 @@
 
 #include "base/secret.h"
 #include "cloud.h"
+#include "store/command.h"
 #include "store/store.h"
 
 #define WORLD_SERIAL "420D56F3-1E2A"

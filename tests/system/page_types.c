@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "client/json_view.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "protocol/wave.h"
 

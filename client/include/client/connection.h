@@ -25,6 +25,7 @@
 #include "base/arena.h"
 #include "base/slice.h"
 #include "base/status.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "protocol/rpc_frame.h"
 

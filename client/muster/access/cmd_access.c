@@ -9,6 +9,7 @@
 #include "cli/cmd.h"
 #include "protocol/access_messages.h"
 #include "protocol/csv.h"
+#include "protocol/methods.h"
 
 #define LIMIT_DEFAULT 100U
 #define LIMIT_MAX 100000U

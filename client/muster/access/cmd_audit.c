@@ -9,6 +9,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/answer_words.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_level.h"
 
 #define AUDIT_LIMIT_DEFAULT 100

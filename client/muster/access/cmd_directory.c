@@ -9,6 +9,7 @@
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
 #include "protocol/directory_messages.h"
+#include "protocol/methods.h"
 
 #define HELPDESK_LEVEL 4
 

@@ -7,6 +7,7 @@
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/web_messages.h"
 
 /* Standard output has the secret alone, so that it can be redirected into a file. */

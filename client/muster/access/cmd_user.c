@@ -15,6 +15,7 @@
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/web_messages.h"
 
 #define PATH_SIZE 4096

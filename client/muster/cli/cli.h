@@ -21,6 +21,7 @@
 #include "base/secret.h"
 #include "base/slice.h"
 #include "client/connection.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 
 #define CLI_EXIT_ERROR 1

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "cli_aliases.h"
+#include "protocol/methods.h"
 #include "protocol/search_terms.h"
 
 #define ASK_MS 2000 /* A person waits at the keyboard. */

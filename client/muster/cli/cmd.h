@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "cli.h"
+#include "protocol/methods.h"
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
 extern const struct cli_command access_commands[];

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "cmd.h"
+#include "protocol/methods.h"
 
 #define PATIENCE_MS 5000U
 #define LOOK_MS 20U

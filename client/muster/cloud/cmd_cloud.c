@@ -9,6 +9,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/cloud_check.h"
+#include "protocol/methods.h"
 
 #define POLL_MS 200
 #define REMEDY "`muster cloud clean` removes it."

@@ -11,6 +11,7 @@
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 /* "casebook", "pivot menu", "export" */
 static const char *feature_words(struct cli *cli, struct slice feature)

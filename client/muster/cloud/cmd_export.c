@@ -11,6 +11,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cloud_lines.h"
+#include "protocol/methods.h"
 #include "protocol/record.h"
 #include "protocol/withheld.h"
 

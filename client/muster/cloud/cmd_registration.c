@@ -14,6 +14,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cloud_lines.h"
+#include "protocol/methods.h"
 #include "way.h"
 
 #define WAIT_DEFAULT_MS 180000U /* Appliances take up to two minutes. */

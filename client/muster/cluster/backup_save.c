@@ -17,6 +17,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "draft_file.h"
+#include "protocol/methods.h"
 #include "snapshot_fetch.h"
 #include "snapshot_folder.h"
 

@@ -13,6 +13,7 @@
 #include "cmd_cluster_recover.h"
 #include "cmd_cluster_resume.h"
 #include "night_folder.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 #include "snapshot_folder.h"
 #include "snapshot_proof.h"

@@ -24,6 +24,7 @@
 #include "cli/cmd.h"
 #include "kept_backups.h"
 #include "night_copy.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 #include "snapshot_folder.h"
 

@@ -9,6 +9,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "kept_backups.h"
+#include "protocol/methods.h"
 
 static int show(struct cli *cli, const struct rpc_kept_backups *kept, const char *otherwise)
 {

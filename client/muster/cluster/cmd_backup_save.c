@@ -28,6 +28,7 @@
 #include "cli/cmd.h"
 #include "kept_backups.h"
 #include "pack_prune.h"
+#include "protocol/methods.h"
 #include "snapshot_folder.h"
 
 #define START_PATIENCE_MS 15000U

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "stranded.h"
 
 #define RESET_PATIENCE_MS 30000U /* A node that has no leader asks the members first. */

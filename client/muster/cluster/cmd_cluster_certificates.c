@@ -5,6 +5,7 @@
  */
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 static int show_certificates(struct cli *cli, const void *result, bool compact)
 {

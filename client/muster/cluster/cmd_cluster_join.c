@@ -19,6 +19,7 @@
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "cmd_cluster.h"
+#include "protocol/methods.h"
 #include "protocol/setup_messages.h"
 
 #define JOIN_PATIENCE_MS 120000U  /* A node that restarts its consensus and finds the leader. */

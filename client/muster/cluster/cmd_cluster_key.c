@@ -17,6 +17,7 @@
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
 #include "protocol/cluster_key.h"
+#include "protocol/methods.h"
 
 #define LOOK_MS 500U
 #define CALL_DEADLINE_MS 10000U

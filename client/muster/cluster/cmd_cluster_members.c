@@ -6,6 +6,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
+#include "protocol/methods.h"
 
 static int show_members(struct cli *cli, const void *result, bool compact)
 {

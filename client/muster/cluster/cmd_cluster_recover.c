@@ -24,6 +24,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 
 #define RECOVER_PATIENCE_MS 45000U /* Members that do not answer are waited for. */

@@ -11,6 +11,7 @@
 #include "base/file.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 
 static struct status write_key(int fd, const char *path, struct slice key)

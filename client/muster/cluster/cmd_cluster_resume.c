@@ -10,6 +10,7 @@
 #include "catalogue/safeguards.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "site/cmd_archive.h"

@@ -9,6 +9,7 @@
 #include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 static int show_settings(struct cli *cli, const void *result, bool compact)
 {

@@ -9,6 +9,7 @@
 #include "base/secret.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 #define TOKEN_TTL_DEFAULT_S 3600U
 

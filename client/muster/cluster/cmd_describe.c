@@ -7,6 +7,7 @@
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 static void print_fields(struct cli *cli, const char *title, const struct codec_list *fields)
 {

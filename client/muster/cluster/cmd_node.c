@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 static int show_node_status(struct cli *cli, const void *result, bool compact)
 {

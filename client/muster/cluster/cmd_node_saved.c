@@ -7,6 +7,7 @@
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 static int show_saved(struct cli *cli, const void *result, bool compact)
 {

@@ -28,6 +28,7 @@
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "cloud/cloud_lines.h"
+#include "protocol/methods.h"
 #include "protocol/retention_messages.h"
 #include "site/cmd_retention.h"
 

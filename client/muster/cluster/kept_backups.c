@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "base/typed_text.h"
 #include "copy_ledger.h"
+#include "protocol/methods.h"
 #include "read_back_log.h"
 #include "snapshot_folder.h"
 

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "cli/cli_progress.h"
 #include "pack_writer.h"
+#include "protocol/methods.h"
 
 #define LOOK_MS 200U
 #define PATIENCE_MS 600000U /* Without progress. */

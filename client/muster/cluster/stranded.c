@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "protocol/appliances.h"
+#include "protocol/methods.h"
 
 static bool stays(const struct rpc_member *member, struct slice leaving)
 {

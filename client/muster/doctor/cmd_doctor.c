@@ -22,6 +22,7 @@
 #include "cli/cli_wrap.h"
 #include "cli/cmd.h"
 #include "doctor.h"
+#include "protocol/methods.h"
 
 #define VERDICT_WIDTH 11 /* Columns before the subject. */
 

@@ -14,6 +14,7 @@
 #include "cli/cmd.h"
 #include "cluster/kept_backups.h"
 #include "cluster/snapshot_folder.h"
+#include "protocol/methods.h"
 #include "setup/setup_file.h"
 #include "setup/setup_unit.h"
 

@@ -12,6 +12,7 @@
 #include "cloud/way.h"
 #include "doctor.h"
 #include "protocol/appliances.h"
+#include "protocol/methods.h"
 
 #define QUOTA_WARNING 800U          /* Calls: a tenth of what an organisation has in an hour, */
 #define QUOTA_WARNING_PART 10U      /* as far as is known. */

@@ -6,6 +6,7 @@
 #include "cli/cli_output.h"
 #include "doctor.h"
 #include "notify/notice_channel.h"
+#include "protocol/methods.h"
 #include "setup/setup_unit.h"
 
 /* The subject and code of a finding, by the code of its problem. */

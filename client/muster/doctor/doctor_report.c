@@ -16,6 +16,7 @@
 #include "doctor.h"
 #include "protocol/cloud_check.h"
 #include "protocol/entries.h"
+#include "protocol/methods.h"
 #include "try/try_programs.h"
 #include "try/try_read.h"
 

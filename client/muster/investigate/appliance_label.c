@@ -7,6 +7,7 @@
 
 #include "cmd_records_search.h"
 #include "protocol/appliances.h"
+#include "protocol/methods.h"
 
 struct slice appliance_label(struct cli *cli, struct slice serial)
 {

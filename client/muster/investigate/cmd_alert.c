@@ -14,6 +14,7 @@
 #include "cmd_quarantine.h"
 #include "cmd_records_search.h"
 #include "protocol/alert_messages.h"
+#include "protocol/methods.h"
 #include "protocol/search_answers.h"
 #include "protocol/wave.h"
 #include "remedy_call.h"

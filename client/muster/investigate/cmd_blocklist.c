@@ -10,6 +10,7 @@
 #include "catalogue/remedies.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/remedy_batch.h"
 #include "protocol/sender_tag.h"
 #include "remedy_call.h"

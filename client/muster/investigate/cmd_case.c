@@ -14,6 +14,7 @@
 #include "protocol/cases.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
 #include "protocol/wave.h"

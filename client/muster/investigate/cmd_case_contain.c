@@ -17,6 +17,7 @@
 #include "cmd_records_search.h"
 #include "contain_question.h"
 #include "contain_view.h"
+#include "protocol/methods.h"
 #include "remedy_call.h"
 #include "remedy_progress.h"
 

@@ -11,6 +11,7 @@
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
 #include "protocol/deliveries.h"
+#include "protocol/methods.h"
 #include "result_text.h"
 
 struct shown_result {

@@ -10,6 +10,7 @@
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
 #include "protocol/mailbox_messages.h"
+#include "protocol/methods.h"
 
 static int show_mailbox(struct cli *cli, const void *result, bool compact)
 {

@@ -15,6 +15,7 @@
 #include "cli/cli_pasted.h"
 #include "cli/cmd.h"
 #include "protocol/cases.h"
+#include "protocol/methods.h"
 #include "protocol/pivot.h"
 #include "protocol/withheld.h"
 #include "site/cmd_domain.h"

@@ -7,6 +7,7 @@
 #define CMD_QUARANTINE_H
 
 #include "cli/cli.h"
+#include "protocol/methods.h"
 #include "protocol/remedy.h"
 
 /* Ask the user about the message, as its appliance has just shown it, and then act. The exit code. */

@@ -21,6 +21,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "client/json_view.h"
+#include "protocol/methods.h"
 
 #define WINDOW 200U   /* Records read at a time, at most: some 500 KB. */
 #define PAUSE_MS 1000 /* Between two looks for new records, and after a failure. */

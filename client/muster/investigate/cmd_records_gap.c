@@ -6,6 +6,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/gap_messages.h"
+#include "protocol/methods.h"
 
 static int run_list(struct cli *cli)
 {

@@ -8,6 +8,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/import_messages.h"
+#include "protocol/methods.h"
 #include "protocol/setup_messages.h"
 #include "try/try_programs.h"
 #include "try/try_read.h"

@@ -15,6 +15,7 @@
 #include "cli/cmd.h"
 #include "protocol/csv.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/search_terms.h"

@@ -13,6 +13,7 @@
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/methods.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"

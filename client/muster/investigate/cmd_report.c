@@ -15,6 +15,7 @@
 #include "cmd_records_search.h"
 #include "protocol/appliances.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 
 #define HOUR_MS UINT64_C(3600000)
 #define DAY_MS (24 * HOUR_MS)

@@ -15,6 +15,7 @@
 #include "cmd_records_search.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
+#include "protocol/methods.h"
 #include "result_text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

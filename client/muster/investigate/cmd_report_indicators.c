@@ -16,6 +16,7 @@
 #include "cmd_records_search.h"
 #include "parse/charset.h"
 #include "protocol/indicators.h"
+#include "protocol/methods.h"
 
 #define FILE_SIZE_MAX ((size_t)64 << 20)
 #define PATIENCE_MS 30000U

@@ -16,6 +16,7 @@
 #include "cmd_records_search.h"
 #include "cmd_report_affected.h"
 #include "protocol/mail_reader.h"
+#include "protocol/methods.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -10,6 +10,7 @@
 #include "cmd_records_search.h"
 #include "cmd_report_indicators.h"
 #include "protocol/alert_messages.h"
+#include "protocol/methods.h"
 #include "protocol/search_terms.h"
 
 static struct status read_indicators(const char *path, struct arena *arena, struct slice *out)

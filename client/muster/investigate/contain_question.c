@@ -15,6 +15,7 @@
 #include "cli/cli_output.h"
 #include "cmd_records_search.h"
 #include "contain_view.h"
+#include "protocol/methods.h"
 #include "remedy_call.h"
 
 #define SEPARATORS " ,\t\r\n"

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "cli/cli.h"
+#include "protocol/methods.h"
 #include "protocol/remedy.h"
 
 /* A gateway may take 25 s, and a remedy may need it twice. */

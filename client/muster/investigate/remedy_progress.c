@@ -14,6 +14,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/methods.h"
 #include "remedy_call.h"
 
 #define PAUSE_MS 250U

@@ -29,6 +29,7 @@
 #include "notice_defang.h"
 #include "notices.h"
 #include "protocol/alert_messages.h"
+#include "protocol/methods.h"
 
 #define LOOK_MS 10000U
 #define DELAY_DEFAULT_S 120 /* Longer than a restart or an upgrade of a node. */

@@ -11,6 +11,7 @@
 
 #include "parse/gateway_list.h"
 #include "parse/text_scan.h"
+#include "protocol/methods.h"
 #include "protocol/password_rule.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"

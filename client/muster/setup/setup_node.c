@@ -15,6 +15,7 @@
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "cluster/cmd_cluster_join.h"
+#include "protocol/methods.h"
 #include "setup.h"
 #include "setup_address.h"
 #include "setup_file.h"

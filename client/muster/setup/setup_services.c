@@ -10,6 +10,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "notify/notice_channel.h"
+#include "protocol/methods.h"
 #include "setup.h"
 #include "setup_address.h"
 #include "setup_certificate.h"

@@ -8,6 +8,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/appliances.h"
+#include "protocol/methods.h"
 
 /* An appliance as the table shows it. */
 struct row {

@@ -8,6 +8,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/entries.h"
+#include "protocol/methods.h"
 
 /* The leader logs in to the appliance meanwhile. */
 #define VISIT_PATIENCE_MS 30000U

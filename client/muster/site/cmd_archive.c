@@ -13,6 +13,7 @@
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
 #include "protocol/archiving.h"
+#include "protocol/methods.h"
 #include "protocol/retention_messages.h"
 
 /* The node tries the archive first. */

@@ -9,6 +9,7 @@
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 
 struct rpc_own_domains cmd_own_domains(struct cli *cli)
 {

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/methods.h"
 #include "protocol/retention_messages.h"
 
 #define DAY_MS UINT64_C(86400000)

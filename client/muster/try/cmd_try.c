@@ -24,6 +24,7 @@
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "try_programs.h"
 #include "try_read.h"
 

@@ -11,6 +11,7 @@
 #define PROTOCOL_ANSWER_NOTES_H
 
 #include "protocol/answer_gaps.h"
+#include "protocol/methods.h"
 
 /* Of a method's result; NULL if it has none. */
 struct rpc_freshness *answer_freshness_find(enum rpc_method method, void *result);

@@ -11,6 +11,7 @@
 #define PROTOCOL_ANSWER_WORDS_H
 
 #include "protocol/deliveries.h"
+#include "protocol/methods.h"
 
 /* Set `deed` and `comment_coded`, by the stored forms in catalogue/audit.txt. Either stays empty if no form fits. */
 void audit_line_word(struct rpc_audit_line *line, struct arena *arena);

@@ -1,5 +1,5 @@
 /*
- * The admin RPC: every message and every method, declared once. The server includes this header
+ * The admin RPC: every message, declared once; methods.h has the methods. The server includes this header
  * too, so that both sides are compiled from the same tables; docs/reference/rpc.md is generated from them and
  * `rpc.describe` returns them.
  *
@@ -26,7 +26,6 @@
 #include "base/coded_field.h"
 #include "base/status.h"
 #include "protocol/host_messages.h"
-#include "protocol/method_table.h"
 #include "protocol/record.h"
 #include "protocol/record_danger.h"
 
@@ -1199,17 +1198,7 @@ struct rpc_forward {
 };
 extern const struct codec rpc_forward_codec;
 
-/* ---- The method table ---- */
-
-enum rpc_method {
-#define ROW(method, ...) method,
-    RPC_METHODS(ROW)
-#undef ROW
-    /* clang-format off */
-    RPC_PEER_FORWARD, /* Dispatch unwraps it. */
-    RPC_METHOD_COUNT,
-    /* clang-format on */
-};
+/* ---- Roles ---- */
 
 enum rpc_role {
     RPC_ROLE_ANYONE = 0, /* No certificate: cluster.admit alone, which proves itself. */
@@ -1224,49 +1213,6 @@ enum rpc_role {
     RPC_ROLE_MONITOR = 8,  /* An API token that may only read the gateway's metrics. */
 };
 
-enum rpc_routing {
-    RPC_HERE,   /* Answered by the node that is asked. */
-    RPC_READ,   /* By the leader, linearizable; here if stale. */
-    RPC_LEADER, /* By the leader: it changes the state. */
-};
-
-/* When a suspended node answers a method. */
-enum rpc_when {
-    RPC_WHEN_NEVER,
-    RPC_WHEN_STALE,   /* Its state can be read, and a stale answer was asked for. */
-    RPC_WHEN_STATE,   /* Its state can be read. */
-    RPC_WHEN_DAMAGED, /* Its data is damaged, but not its identity. */
-    RPC_WHEN_ALWAYS,
-};
-
-struct rpc_method_row {
-    const char *name; /* "cluster.status" */
-    const struct codec *params;
-    const struct codec *result;
-    enum rpc_role role; /* Least one; deny by default. */
-    enum rpc_routing routing;
-    enum rpc_when suspended;
-    bool web;            /* The web gateway passes it on. */
-    bool needs_password; /* Through the gateway, unless the call is a trial. */
-    bool secret_params;  /* Never traced; wiped after use. */
-    bool secret_result;  /* The same. */
-    const char *summary; /* One sentence. */
-};
-
-extern const struct rpc_method_row rpc_methods[RPC_METHOD_COUNT];
-
 const char *rpc_role_name(enum rpc_role role);
-const char *rpc_routing_name(enum rpc_routing routing);
-
-/*
- * Whether a caller of that role may call the method. Roles from viewer to admin are each worth the
- * ones below; a peer is none of them: it may forward a call, and compare digests and positions; nor is
- * the gateway, whose own calls open sessions and read counters, nor a feed, which submits records and
- * asks for the version of the node that is to understand them.
- */
-bool rpc_role_allows(enum rpc_role caller, enum rpc_method method);
-
-/* RPC_METHOD_COUNT if there is none of that name. */
-enum rpc_method rpc_method_find(struct slice name);
 
 #endif

@@ -7,6 +7,7 @@
 #ifndef PROTOCOL_RPC_LEVEL_H
 #define PROTOCOL_RPC_LEVEL_H
 
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 
 /* `params` is the struct of the method's codec. False for new methods: an old node refuses them itself. */

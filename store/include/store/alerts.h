@@ -6,6 +6,8 @@
 #ifndef STORE_ALERTS_H
 #define STORE_ALERTS_H
 
+#include "store/alert_commands.h"
+#include "store/mailbox_commands.h"
 #include "store/store.h"
 
 /* What only an ALERT_RELEASE has. The finding has the message's time, sender (`value`) and subject (`detail`). */

@@ -9,6 +9,8 @@
 #include "store/retention_class.h"
 #include "store/store.h"
 
+struct archive_expire;
+
 struct archive_view {
     struct archive_place place;
     /* Rises with each archive_enable. */

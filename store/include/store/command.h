@@ -21,73 +21,14 @@
 #ifndef STORE_COMMAND_H
 #define STORE_COMMAND_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-#include "base/address.h"
-#include "base/codec.h"
-#include "base/coded_field.h"
 #include "store/alert_commands.h"
-#include "store/backup.h"
 #include "store/command_table.h"
-#include "store/compress.h"
-#include "store/deletion.h"
-#include "store/entry.h"
 #include "store/gap_commands.h"
 #include "store/mailbox_commands.h"
+#include "store/refusal.h"
+#include "store/values.h"
 
-/* Limits, in bytes unless a name says otherwise. */
-#define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
-#define STORE_SERIAL_SIZE_MAX 64 /* Appliance serial numbers. */
-#define STORE_REGION_SIZE_MAX 16
-#define STORE_URL_SIZE_MAX 256
-#define STORE_MODE_SIZE_MAX 16
-#define STORE_ID_SIZE_MAX 128       /* Cloud ids: device, registration, tenant, API client. */
-#define STORE_TEXT_SIZE_MAX 512     /* Comments, error texts. */
-#define STORE_SCOPES_SIZE_MAX 4096  /* A granted scope list. */
-#define STORE_PEM_SIZE_MAX 16384    /* A certificate chain or a CSR. */
-#define STORE_SEALED_SIZE_MAX 16640 /* A sealed secret: PEM_SIZE_MAX and its overhead. */
-#define STORE_HASH_SIZE 32          /* SHA-256. */
-#define STORE_WRAPPED_SIZE_MAX 256  /* A cluster key wrapped to a member's key. */
-#define STORE_DIGEST_SIZE 16        /* Of the state: store_digest(). */
-#define STORE_RECORD_ID_SIZE_MAX 128
-/* The body of one record; below level 4, 64 KiB. */
-#define STORE_RECORD_SIZE_MAX 196608
-#define STORE_KEY_SIZE_MAX 2048 /* The value of one search key. */
-#define STORE_KEY_KIND_MAX 255  /* Kinds of records and of search keys. */
-/* Search keys of one record, and their bytes. Below level 4, and unless they are packed, 256 keys. */
-#define STORE_RECORD_KEYS_MAX 20000
-#define STORE_SPELLED_KEYS_MAX 256
-#define STORE_KEYS_SIZE_MAX ((size_t)STORE_SPELLED_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3))
-#define STORE_RECORDS_MAX 1000    /* Records in one command. */
-#define STORE_REJECTS_MAX 2000    /* Refused entities in one export_advance. */
-#define STORE_AUDIT_TRIM_MAX 2000 /* Lines that one audit_trim lets go. */
-#define STORE_TRIM_MAX 10000      /* Sequences that one records_trim passes. */
-#define STORE_CONVERT_MAX 64      /* Steps of one index_convert. */
-#define STORE_REKEY_MAX 1000      /* Records in one index_rekey. */
-#define STORE_MEMBERS_MAX 50
-#define STORE_CREDENTIALS_MAX 16
-#define STORE_TOKENS_MAX 64 /* Join tokens that exist at once. */
-#define STORE_OPERATORS_MAX 64
-#define STORE_VOTERS_MAX 7 /* How many members may vote: 1, 3, 5 or 7. */
-
-/* The highest level of commands that this program knows. Raised, by one, in a release that adds a
- * command or a field of one; what it adds is of the new level (command_table.h). */
-#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
-#define STORE_LEVEL 9
-#else
-#define STORE_LEVEL 8
-#endif
-#define STORE_LEVEL_MAX 65535
-
-/*
- * From this level on, commands carry `sources`, `is_new` and `audit_seen` for their preconditions, and the digest
- * knows REFUSAL_OVERTAKEN.
- *
- * `audit_seen` is the last line of the audit when the node began to read (store_audit_last()). The command is overtaken
- * if a later line is that of a command which changes what was read. 0 is not checked.
- */
-#define PRECONDITION_LEVEL 8
+struct store;
 
 /* Who asked, from where, when: written to the audit line of the same transaction. */
 struct stamp {
@@ -108,41 +49,6 @@ enum command_type {
 #define COMMAND_TYPE_COUNT 256
 
 /* ---- The cluster and its members ---- */
-
-enum standing {
-    STANDING_STANDALONE = 1, /* A cluster of one that others cannot join. */
-    STANDING_JOINING = 2,    /* Standalone and locked: asked another cluster to admit it; or, in a
-                                cluster, admitted and not yet caught up. */
-    STANDING_MEMBER = 3,
-    STANDING_LEAVING = 4,
-    STANDING_REMOVED = 5, /* Kept so that the node can be told. */
-};
-
-struct member {
-    uint64_t node_id;
-    struct slice name;         /* Unique among members, as is the serial. */
-    struct slice serial;       /* Of the appliance. */
-    struct slice model;        /* Optional, for the cloud. */
-    struct slice version;      /* Of musterd. */
-    struct slice peer_address; /* host:port of the peer network. */
-    struct slice rpc_address;  /* host:port of the admin RPC; empty if it has none. */
-    struct slice certificate;  /* PEM, issued by the cluster's CA. */
-    uint64_t standing;         /* enum standing */
-    uint64_t since_ms;
-    uint64_t quarantine;            /* enum quarantine */
-    uint64_t quarantine_life;       /* The rebuild it is about; 0 before the first. */
-    struct slice quarantine_reason; /* What is damaged, in words; empty when nothing is. */
-    uint64_t quarantine_since_ms;
-    uint64_t level; /* STORE_LEVEL of its program, as it last said. */
-};
-
-/* Where a member whose data is damaged stands on its way back (docs/developers/adr/0006-damage.md). */
-enum quarantine {
-    QUARANTINE_NONE = 0,
-    QUARANTINE_ASKED = 1, /* It takes no part: raft's configuration must let it go. */
-    QUARANTINE_OUT = 2,  /* The configuration without it is committed: it may begin an empty log. */
-    QUARANTINE_TOLD = 3, /* It has said what is damaged, and waits for its operator. */
-};
 
 /* The first command of every log: this node as a standalone cluster of one. Refused when the store
  * is not empty. */
@@ -182,12 +88,6 @@ struct join_token_create {
 
 struct join_token_revoke {
     struct slice token_id;
-};
-
-enum cloud_check {
-    CLOUD_CHECK_UNREGISTERED = 1,
-    CLOUD_CHECK_REGISTERED = 2,  /* The cloud still lists the serial: refused. */
-    CLOUD_CHECK_UNREACHABLE = 3, /* Could not ask; said so in the answer and the audit. */
 };
 
 /* Consumes the token and adds the member (standing JOINING) in one step. `registration_state` is
@@ -350,15 +250,6 @@ struct audit_trim {
 
 /* ---- Registration ---- */
 
-enum registration_state {
-    REGISTRATION_DISABLED = 1,
-    REGISTRATION_ENABLED = 2,
-    REGISTRATION_REGISTERING = 3,
-    REGISTRATION_REGISTERED = 4,
-    REGISTRATION_DEREGISTERING = 5,
-    REGISTRATION_FAILED = 6, /* The cloud's answer is final, nothing exists there. */
-};
-
 struct registration_enable {
     struct slice region; /* A row of the server's region table; checked there. */
 };
@@ -369,9 +260,6 @@ struct registration_choose {
     struct slice through; /* A name of store/registration_method.h, not the empty one. */
     struct slice url;     /* Of a relay, and of no other way. */
 };
-
-/* From this level on a registration through an appliance needs no node, and leftovers travel with nodes. */
-#define REGISTRATION_APPLIANCE_LEVEL 5
 
 /* An administrator says that this appliance was registered in its own interface. Refused unless that is the
  * method that was chosen, and nothing else is registered. */
@@ -507,39 +395,11 @@ struct credential_remove {
 
 /* ---- Records and export ---- */
 
-/* Kinds of record and of search key are numbers to the store; the protocol gives them meaning. */
-struct index_key {
-    uint64_t kind;
-    struct slice value; /* Normalised; 1 to 2048 bytes. */
-};
-
-struct record_put {
-    uint64_t kind;
-    struct slice serial;
-    struct slice id;   /* MID or transaction. */
-    uint64_t revision; /* With kind, serial and id: the record's identity for ever. */
-    uint64_t observed_at_ms;
-    struct slice body;      /* Opaque to the store. */
-    struct codec_list keys; /* Of struct index_key. */
-    struct slice
-        packed_keys; /* More of them, in a fraction of the room; from STORE_LEVEL_PACKED_KEYS on. */
-};
-
 #define STORE_LEVEL_PACKED_KEYS 2
 
 /* Append a key to what becomes the `packed_keys` of a put with this serial, id and body. False when memory runs out. */
 bool record_put_pack_key(const struct record_put *put, const struct index_key *key,
                          struct buffer *out);
-
-/* The identity of a record, as in struct record_put. */
-struct record_source {
-    uint64_t kind;
-    struct slice serial;
-    struct slice id;
-    uint64_t revision;
-};
-
-#define STORE_SOURCES_MAX 8192
 
 /* Outcome value: how many of them were new; the rest were known already and changed nothing. */
 struct records_put {
@@ -615,11 +475,6 @@ struct index_convert {
     uint64_t steps; /* Of 256 sequences; 1 to STORE_CONVERT_MAX. */
 };
 
-#define STORE_LEVEL_REKEY 3
-
-/* The highest level at which records got other keys. */
-#define STORE_KEY_LEVEL_MAX 7
-
 struct record_rekey {
     uint64_t sequence;
     /* All keys that the record has from now on: record_put_pack_key(). In a command with a `level`,
@@ -664,13 +519,6 @@ struct export_advance {
 struct export_pause {
     bool paused;
     struct slice reason;
-};
-
-/* Whether records of mail may be sent to the cloud at all. */
-enum consent {
-    CONSENT_UNSAID = 0, /* Then a registration by muster's own contract counts as the yes. */
-    CONSENT_GIVEN = 1,
-    CONSENT_REFUSED = 2,
 };
 
 struct export_consent {
@@ -734,13 +582,6 @@ struct cloud_calls {
 #define STORE_ACTION_SIZE_MAX 512
 #define STORE_ACTIONS_MAX 1000 /* Kept; then the oldest goes. */
 
-enum action_state {
-    ACTION_ASKED = 1, /* Intended, and perhaps under way: by the leader that applied this, once. */
-    ACTION_DONE = 2,
-    ACTION_FAILED = 3,  /* It had no effect. */
-    ACTION_UNKNOWN = 4, /* It may have had one: only the module knows. */
-};
-
 /* Somebody wants a module to act on an observable. The outcome's value is the action's number, or 0 if this
  * request is known already: then nothing changes. */
 struct action_ask {
@@ -761,36 +602,12 @@ struct action_settle {
     struct coded error_coded;
 };
 
-/* A remedy is a response action at gateways. Stored: never renumbered. */
-enum remedy_kind {
-    REMEDY_NONE = 0, /* An action of the cloud. */
-    REMEDY_LIST = 1,
-    REMEDY_UNLIST = 2,
-    REMEDY_RELEASE = 3,
-    REMEDY_DELETE = 4,
-};
-
 static inline bool remedy_is_listing(uint64_t kind)
 {
     return kind == REMEDY_LIST || kind == REMEDY_UNLIST;
 }
 
 #define STORE_OUTCOME_SIZE_MAX 256 /* Of the error at one gateway. */
-
-struct remedy_outcome {
-    struct slice appliance;
-    uint64_t state; /* enum action_state */
-    struct slice error;
-    struct coded error_coded;
-};
-
-/* A search of a quarantine that finds a message: parts of addresses, and when it arrived. */
-struct remedy_search {
-    struct slice sender;
-    struct slice recipient;
-    uint64_t from_ms;
-    uint64_t to_ms;
-};
 
 #define STORE_HELD_FOR_MAX 16
 
@@ -845,16 +662,6 @@ struct remedies_settle {
 };
 
 /* ---- Operators ---- */
-
-enum role {
-    ROLE_NONE = 0,
-    ROLE_VIEWER = 1,
-    ROLE_OPERATOR = 2,
-    ROLE_ADMIN = 3,
-    ROLE_FEED = 6,     /* The numbers are those of enum rpc_role. From ROLE_FEED_LEVEL on. */
-    ROLE_HELPDESK = 7, /* From ROLE_HELPDESK_LEVEL on. */
-    ROLE_MONITOR = 8,  /* Of API tokens only. */
-};
 
 #define ROLE_FEED_LEVEL 3
 #define ROLE_HELPDESK_LEVEL 4
@@ -940,19 +747,6 @@ struct web_note {
 #define STORE_OBSERVABLE_SIZE_MAX 2048
 #define STORE_REQUEST_SIZE_MAX 16
 #define STORE_REQUESTS_MAX 1024 /* The latest ones, whose outcomes are kept. */
-
-/* Who may see it, as the cloud understands it. */
-enum tlp {
-    TLP_WHITE = 1,
-    TLP_GREEN = 2,
-    TLP_AMBER = 3,
-    TLP_RED = 4,
-};
-
-struct observable {
-    struct slice type; /* "ip", "domain", ...: a word of the cloud's data model. */
-    struct slice value;
-};
 
 /* `request` is the caller's: the same command with the same one changes nothing and has the first one's
  * outcome. Empty: none. */
@@ -1071,21 +865,6 @@ struct case_remove {
     bool in_cloud; /* There, too: the leader's to do. */
 };
 
-struct case_text {
-    struct slice type; /* "text" or "markdown", ... */
-    struct slice text;
-};
-
-/* A casebook as the cloud has it. */
-struct case_content {
-    struct slice cloud_id; /* "casebook-<uuid>" */
-    struct slice title;
-    struct slice description;
-    uint64_t tlp;
-    struct codec_list observables; /* struct observable */
-    struct codec_list texts;       /* struct case_text */
-};
-
 /* A casebook of the organisation becomes one of the cluster's cases. Outcome value: its id; one that is
  * mirrored already keeps what it has, and one that is being removed in the cloud is refused. */
 struct case_mirror {
@@ -1110,14 +889,6 @@ struct case_merge {
     struct codec_list withheld; /* As in case_begin. */
 };
 
-/* Why a case is not saved, until a person decides, or changes it. */
-enum case_fault {
-    CASE_FAULT_NONE = 0,
-    CASE_FAULT_REFUSED = 1, /* As it is now; another change is tried again. */
-    CASE_FAULT_DELETED = 2, /* In the cloud, by somebody. */
-    CASE_FAULT_FOREIGN = 3, /* It belongs to somebody who lets nobody else write. */
-};
-
 /* With CASE_FAULT_NONE: a case that was to be removed in the cloud is gone there. */
 struct case_settle {
     uint64_t casebook;
@@ -1128,29 +899,6 @@ struct case_settle {
 };
 
 /* ---- Appliances ---- */
-
-#define STORE_APPLIANCES_MAX 256
-
-/* What has come from one appliance since the leader last noted it. */
-struct appliance_arrival {
-    struct slice serial;
-    /* Empty stays. */
-    struct slice host;
-    /* A bit for each kind of log; the server names them. */
-    uint64_t logs;
-    /* Without duplicates. */
-    uint64_t records;
-    uint64_t lines;
-    uint64_t lines_not_understood;
-    /* It was logged lately, and so counts for the habit (habit.h). An old log does not. */
-    bool current;
-    /* See rpc_appliance_lines. From level 6 on. */
-    uint64_t misread;
-};
-
-#define STORE_APPLIANCE_SOURCES_MAX 16
-#define STORE_NOTED_SOURCES_MAX 1024
-#define STORE_FEED_SIZE_MAX 112
 
 /* A part of an appliance's arrivals that has a habit of its own: one kind of log, or what one feed
  * brings of it. Beyond STORE_APPLIANCE_SOURCES_MAX, the one that has been silent longest goes. */
@@ -1178,20 +926,6 @@ struct appliance_forget {
 /* ---- The archive ---- */
 
 #define STORE_ARCHIVE_URLS_SIZE_MAX 512
-
-struct archive_place {
-    /* Of the nodes of one OpenSearch cluster, with commas between them. */
-    struct slice urls;
-    /* How the names of the indices begin. */
-    struct slice prefix;
-    /* The UUID of that cluster. */
-    struct slice instance;
-    /* Empty: the system's CAs. */
-    struct slice ca_pem;
-    /* Both are empty if it asks for no password. */
-    struct slice user;
-    struct slice sealed_password;
-};
 
 /* The mark stays if instance and prefix do. Otherwise all records are sent again. */
 struct archive_enable {
@@ -1238,13 +972,6 @@ struct archive_month {
     uint64_t restored_ms;
 };
 
-/* Messages of the cluster that the archive lacked, or had in an older state; and their period. */
-struct archive_difference {
-    uint64_t count;
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-};
-
 /* Replace the ledger. Overtaken if it has changed since `ledger_version`. */
 struct archive_count {
     uint64_t generation;
@@ -1278,37 +1005,9 @@ struct archive_forget {
     uint64_t count;
 };
 
-/* What the archive has, and a restored or recovered cluster lacks (server/archive/archive_gap.h). */
-struct archive_gap {
-    /* That of the restore. */
-    uint64_t lineage;
-    /* The backup has what was stored up to this time. 0 once nothing is lacking. */
-    uint64_t from_ms;
-    struct archive_difference lacking;
-};
-
 /* ---- The directory ---- */
 
 #define STORE_DIRECTORY_SIZE_MAX 512
-
-/* The fields mean what those of the RPC's directory_settings do. */
-struct directory_place {
-    struct slice urls;
-    /* Empty: the system's CAs. */
-    struct slice ca_pem;
-    /* Both are empty if muster searches anonymously. */
-    struct slice user;
-    struct slice sealed_password;
-    struct slice base;
-    struct slice attribute;
-    struct slice filter;
-    bool active_directory;
-    struct slice admins;
-    struct slice operators;
-    struct slice viewers;
-    uint64_t recheck_s;
-    struct slice helpdesk; /* From ROLE_HELPDESK_LEVEL on. */
-};
 
 struct directory_enable {
     struct directory_place place;
@@ -1351,92 +1050,11 @@ MUST_USE struct status command_encode_at(const struct command *command, uint64_t
  * STATUS_NO_MEMORY. */
 MUST_USE struct status command_decode(struct slice entry, struct arena *arena, struct command *out);
 
-/*
- * Why the state said no; the same on every replica. Stands in the outcome's code; 0 is done.
- * Never renumbered: replicas of two versions must agree, and clients branch on them.
- */
-enum refusal {
-    REFUSAL_NONE = 0,
-    REFUSAL_ALREADY_INITIALISED = 1,
-    REFUSAL_ALREADY_MEMBER = 2, /* The node is in a cluster already. */
-    REFUSAL_NOT_STANDALONE = 3,
-    REFUSAL_NOT_IN_CLUSTER = 4,        /* Still standalone: `cluster init` first. */
-    REFUSAL_REGISTERED = 5,            /* Registered on its own. */
-    REFUSAL_REGISTRATION_IN_DOUBT = 6, /* Registering or deregistering. */
-    REFUSAL_CLOUD_LISTS_SERIAL = 7,    /* The cloud still lists the appliance. */
-    REFUSAL_TOKEN_UNKNOWN = 8,
-    REFUSAL_TOKEN_EXPIRED = 9,
-    REFUSAL_TOKEN_USED = 10,
-    REFUSAL_TOKEN_REVOKED = 11,
-    REFUSAL_TOKEN_FOR_OTHER = 12, /* Bound to another node name. */
-    REFUSAL_TOKENS_FULL = 13,
-    REFUSAL_NODE_EXISTS = 14,
-    REFUSAL_NAME_EXISTS = 15,
-    REFUSAL_SERIAL_EXISTS = 16,
-    REFUSAL_MEMBERS_FULL = 17,
-    REFUSAL_MEMBER_UNKNOWN = 18,
-    REFUSAL_LAST_MEMBER_REGISTERED = 19, /* Deregister before the last node leaves. */
-    REFUSAL_REGISTERED_MACHINE = 20,     /* Hand the registration over, or deregister, first. */
-    REFUSAL_NOT_MACHINE_MODE = 21,       /* Not a single machine. */
-    REFUSAL_OTHER_MACHINE = 22,          /* Serial and node do not match. */
-    REFUSAL_DISABLED = 23,               /* Enable the service first. */
-    REFUSAL_ALREADY_ENABLED = 24,
-    REFUSAL_REGION_FIXED = 25, /* The region cannot change while registered. */
-    REFUSAL_REGISTRATION_EXISTS = 26,
-    REFUSAL_NOT_REGISTERED = 27,
-    REFUSAL_EPOCH = 28,            /* An older or newer registration than the present one. */
-    REFUSAL_STANDING_JOINING = 29, /* Locked: a join is under way. */
-    REFUSAL_CREDENTIAL_UNKNOWN = 30,
-    REFUSAL_CREDENTIAL_SELECTED = 31,
-    REFUSAL_CREDENTIAL_CHANGED = 32, /* Replaced meanwhile. */
-    REFUSAL_CREDENTIALS_FULL = 33,
-    REFUSAL_OUTBOX_FULL = 34,
-    REFUSAL_MARK_MOVED = 35,
-    REFUSAL_DEAD_LETTER_UNKNOWN = 36,
-    REFUSAL_OPERATOR_UNKNOWN = 37,
-    REFUSAL_OPERATORS_FULL = 38,
-    REFUSAL_FIELD = 39,         /* A number names no value of its enumeration. */
-    REFUSAL_LAST_REPLICA = 40,  /* No other member has the data. */
-    REFUSAL_OTHER_REBUILD = 41, /* The step is of an earlier rebuild, or out of its turn. */
-    REFUSAL_VOTERS = 42,
-    REFUSAL_QUORUM_AT_RISK = 43, /* Too few of the other voters answer for this one to go. */
-    REFUSAL_LEVEL = 44,          /* Not all members know this yet. */
-    REFUSAL_OLD_VERSION = 45,    /* The node's program is older than what the cluster uses. */
-    REFUSAL_STILL_MEMBER = 46,   /* For all that is known the cluster counts on this node. */
-    REFUSAL_ROTATION_UNDER_WAY = 47,
-    REFUSAL_KEY_CHANGED = 48,      /* The cluster key, its holders or what it seals, meanwhile. */
-    REFUSAL_KEY_NOT_HELD = 49,     /* Not by every member. */
-    REFUSAL_SAVED_FULL = 50,       /* Too many earlier lives of the node hold records. */
-    REFUSAL_OWN_REGISTRATION = 51, /* Only its own machine can use it. */
-    REFUSAL_CASE_UNKNOWN = 52,
-    REFUSAL_CASE_CHANGED = 53, /* Edited meanwhile. */
-    REFUSAL_CASE_FULL = 54,
-    REFUSAL_CASES_FULL = 55,
-    REFUSAL_REINDEXING = 56,
-    REFUSAL_SEEN_REGISTERED = 57,
-    REFUSAL_SEEN_UNREGISTERED = 58,
-    REFUSAL_SECOND_REGISTRATION = 59,
-    REFUSAL_APPLIANCE_UNSEEN = 60,
-    REFUSAL_APPLIANCE_CHANGED = 61,
-    REFUSAL_APPLIANCES_FULL = 62,
-    REFUSAL_MESSAGE_TAKEN = 63,
-    REFUSAL_OTHER_ORGANISATION = 64,
-    REFUSAL_ACTIONS_WAITING = 65,
-    REFUSAL_EXPIRIES_FULL = 66,
-    REFUSAL_LAST_ADMIN = 67,
-    REFUSAL_JOINER_STORE_LIMIT = 68,
-    REFUSAL_JOINER_DISK = 69,
-    REFUSAL_LEADER_DISK = 70,
-    /* What the command was worked out from has changed since. The node reads again, and proposes again. */
-    REFUSAL_OVERTAKEN = 71,
-    REFUSAL_COUNT,
-};
+/* Whether the cluster's level lets the command be used yet. */
+bool store_takes(struct store *store, enum command_type type);
 
-/* "registered": stable, for clients to branch on. Never NULL. */
-const char *refusal_name(enum refusal refusal);
-
-/* One sentence that says why, and one that says what helps. Never NULL. */
-const char *refusal_reason(enum refusal refusal);
-const char *refusal_remedy(enum refusal refusal);
+/* command_encode_at() for the level of this store. */
+MUST_USE struct status store_encode_command(struct store *store, const struct command *command,
+                                            struct buffer *out);
 
 #endif

@@ -17,6 +17,7 @@
 #ifndef STORE_GAPS_H
 #define STORE_GAPS_H
 
+#include "store/gap_commands.h"
 #include "store/store.h"
 
 /* Beyond it, the oldest gap that is not open is forgotten. If all are open, the two that are closest become one. */

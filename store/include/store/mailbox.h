@@ -7,6 +7,7 @@
 #define STORE_MAILBOX_H
 
 #include "store/alerts.h"
+#include "store/mailbox_commands.h"
 #include "store/seal.h"
 #include "store/store.h"
 

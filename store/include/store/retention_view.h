@@ -10,6 +10,9 @@
 #include "store/retention_class.h"
 #include "store/store.h"
 
+struct records_put;
+struct retention_set;
+
 #define RETENTION_HOUR_MS UINT64_C(3600000)
 #define RETENTION_DAY_MS UINT64_C(86400000)
 

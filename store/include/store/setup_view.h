@@ -8,6 +8,8 @@
 
 #include "store/store.h"
 
+struct setup_set;
+
 /* As setup_set stored it; empty texts if it never did. */
 MUST_USE struct status store_setup(struct store *store, struct arena *arena, struct setup_set *out);
 

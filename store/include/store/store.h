@@ -24,11 +24,12 @@
 #ifndef STORE_STORE_H
 #define STORE_STORE_H
 
-#include "store/command.h"
 #include "store/leftover.h"
 #include "store/registration_method.h"
 #include "store/seal.h"
+#include "store/values.h"
 
+struct key_holder;
 struct store;
 
 struct store_options {
@@ -248,13 +249,6 @@ MUST_USE struct status store_sealed(struct store *store, struct arena *arena,
 
 /* The cluster's level. It never falls, so nothing is read once it is this program's. */
 MUST_USE struct status store_level(struct store *store, uint64_t *out);
-
-/* Whether the cluster's level lets the command be used yet (command.h). */
-bool store_takes(struct store *store, enum command_type type);
-
-/* command_encode_at() for the level of this store. */
-MUST_USE struct status store_encode_command(struct store *store, const struct command *command,
-                                            struct buffer *out);
 
 /* All members, removed ones included, by node id: a list of struct member. */
 MUST_USE struct status store_members(struct store *store, struct arena *arena,

@@ -9,6 +9,8 @@
 
 #include "store/store.h"
 
+struct proxy_enable;
+
 #define STORE_API_TOKENS_MAX 200 /* Each call with a token reads them all. */
 
 /* From it on, the state has the last use of tokens, revoked tokens, and the proxy's sign-out. */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "cloud_state.h"
+#include "store/command.h"
 
 #define VALUES_MAX 8
 

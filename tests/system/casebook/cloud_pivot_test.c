@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "cloud_pivot.h"
 #include "cloud_state.h"
+#include "store/command.h"
 
 #define DELIBERATE                                                                                 \
     "\"family\":\"visibility\",\"path\":\"/iroh/iroh-enrich/deliberate/observables\","

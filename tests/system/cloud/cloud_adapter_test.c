@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "cloud_state.h"
+#include "store/command.h"
 
 static int set_up(void **state)
 {

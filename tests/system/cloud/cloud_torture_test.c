@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "store/command.h"
 
 #define RECORDS 2100 /* Two bundles. */
 #define VISITS 2

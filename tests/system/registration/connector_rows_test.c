@@ -14,6 +14,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "store/command.h"
+
 #define TOKEN "0123456789abcdef"
 
 static pid_t connector;

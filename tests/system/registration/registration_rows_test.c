@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "store/command.h"
 
 #define SSE "\"family\":\"sse\","
 

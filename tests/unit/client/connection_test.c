@@ -20,6 +20,7 @@
 
 #include "base/clock.h"
 #include "base/skim.h"
+#include "protocol/methods.h"
 #include "protocol/recovery.h"
 #include "protocol/rpc_frame.h"
 #include "scratch.h"

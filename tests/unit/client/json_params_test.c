@@ -9,6 +9,7 @@
 
 #include "client/json_view.h"
 #include "message_values.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "scratch.h"
 

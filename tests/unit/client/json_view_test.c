@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "message_values.h"
+#include "protocol/methods.h"
 #include "protocol/protocol.h"
 #include "scratch.h"
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol/methods.h"
 #include "protocol/retention_messages.h"
 #include "scratch.h"
 

@@ -5,6 +5,7 @@
  */
 #include "base/text.h"
 #include "protocol/answer_words.h"
+#include "protocol/methods.h"
 #include "scratch.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "message_values.h"
+#include "protocol/methods.h"
 #include "scratch.h"
 
 static void test_methods_are_complete(void **state)

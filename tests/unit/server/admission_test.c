@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "scratch.h"
+#include "store/refusal.h"
 
 /* As many as can be true of one joiner at once, of each kind the one that takes the most words. */
 static const enum refusal worst[] = {

@@ -11,6 +11,7 @@
 #include "health/problems_intake.h"
 #include "registration/registration_doubts.h"
 #include "store/appliance.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define MINUTE_MS UINT64_C(60000)

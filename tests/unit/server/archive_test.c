@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "json_read.h"
 #include "problem_list.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define MARCH_MS UINT64_C(1740787200000)

@@ -11,6 +11,7 @@
 #include "ingest.h"
 #include "message_story.h"
 #include "rekeyer.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define AT_MS UINT64_C(1700000000000)

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "outbox_rows.h"
+#include "store/command.h"
 
 /* A cloud that refuses every request with a poisoned entity in it: those of whose sequences are
  * multiples of `every`, from `first` to `last`. */

@@ -16,6 +16,7 @@
 #include "base/x509.h"
 #include "daemon_harness.h"
 #include "identity.h"
+#include "protocol/methods.h"
 #include "renewal.h"
 #include "rpc_caller.h"
 

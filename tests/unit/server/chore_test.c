@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "node/daemon.h"
 #include "scratch.h"
+#include "store/command.h"
 
 #define START_MS 5000U
 #define INTERVAL_MS 1000U

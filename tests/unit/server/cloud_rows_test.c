@@ -18,6 +18,7 @@
 #include "protocol/sighting.h"
 #include "region.h"
 #include "scopes.h"
+#include "store/command.h"
 
 static void test_regions(void **state)
 {

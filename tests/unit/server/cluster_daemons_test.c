@@ -14,8 +14,10 @@
 #include "base/x509.h"
 #include "daemon_harness.h"
 #include "identity.h"
-#include "store/command.h"
+#include "protocol/methods.h"
+#include "store/refusal.h"
 #include "store/seal.h"
+#include "store/values.h"
 
 #define DAY_MS UINT64_C(86400000)
 

@@ -21,6 +21,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "life.h"
+#include "protocol/methods.h"
 
 #define LOG_SHOWN_SIZE 20000L /* Of each daemon's, when a test has failed. */
 

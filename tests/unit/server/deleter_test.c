@@ -13,6 +13,7 @@
 #include "node/daemon.h"
 #include "protocol/record.h"
 #include "reports/summary_maker.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define HOUR_MS RETENTION_HOUR_MS

@@ -16,6 +16,7 @@
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "outbox_rows.h"
+#include "store/command.h"
 
 #define RECORDS 7
 #define POISONED 4 /* Its sequence: the cloud refuses any bundle that has it. */

@@ -12,6 +12,7 @@
 #include "file_sweep.h"
 #include "message_story.h"
 #include "node/daemon.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "verdict_wait.h"
 

@@ -6,6 +6,7 @@
 #include "forecast.h"
 
 #include "scratch.h"
+#include "store/command.h"
 
 #define NONE UINT64_MAX
 #define EVER RETENTION_FOREVER

@@ -13,6 +13,8 @@
 #include "base/x509.h"
 #include "daemon.h"
 #include "daemon_harness.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 static struct daemon_harness nodes[2];

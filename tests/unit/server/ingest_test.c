@@ -12,6 +12,7 @@
 #include "message_merge.h"
 #include "message_story.h"
 #include "second_copy.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define LETTERS_MAX 64

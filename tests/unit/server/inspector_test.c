@@ -15,6 +15,7 @@
 
 #include "node/daemon.h"
 #include "node/machine.h"
+#include "store/refusal.h"
 #include "store_fixture.h"
 #include "store_state.h"
 

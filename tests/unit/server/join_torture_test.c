@@ -19,6 +19,7 @@
 
 #include "base/fault.h"
 #include "daemon_harness.h"
+#include "protocol/methods.h"
 
 #define CLUSTER 0
 #define GUEST 1

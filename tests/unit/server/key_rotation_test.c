@@ -16,6 +16,7 @@
 #include "base/x509.h"
 #include "consensus/consensus.h"
 #include "pki.h"
+#include "store/command.h"
 #include "store/seal.h"
 #include "store_fixture.h"
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon_harness.h"
+#include "protocol/methods.h"
 #include "protocol/record.h"
 
 #define START_MS UINT64_C(1700000000000)

@@ -9,8 +9,10 @@
 #include "node/machine.h"
 #include "protocol/alert_messages.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/record.h"
 #include "protocol/rpc_frame.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define TEXT(literal)                                                                              \

@@ -7,6 +7,8 @@
 #include "base/clock.h"
 #include "daemon_harness.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
+#include "store/command.h"
 #include "store/store.h"
 #include "upkeep/rekeyer.h"
 

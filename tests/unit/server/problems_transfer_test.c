@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "store/refusal.h"
 #include "store_fixture.h"
 
 static struct problem_list list_for(struct fixture *fixture, uint64_t self_id, const char *name,

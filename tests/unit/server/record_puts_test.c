@@ -9,6 +9,7 @@
 
 #include "protocol/record.h"
 #include "protocol/sighting.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define OLD_FIELD_COUNT 30 /* Of messages in release 0.1.0, which knows no level above 1. */

@@ -21,6 +21,7 @@
 #include <string.h>
 
 #include "scratch.h"
+#include "store/command.h"
 
 #define LIFE_MS (UINT64_C(365) * 86400000) /* Of a certificate. */
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "scratch.h"
+#include "store/command.h"
 
 #define STEPS_MAX 1000
 #define POLLS 2 /* Until the cloud has made the device. */

@@ -13,6 +13,7 @@
 #include "reports/search_count.h"
 #include "reports/search_select.h"
 #include "search/message_finder.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "upkeep.h"
 

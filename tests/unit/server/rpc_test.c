@@ -23,6 +23,7 @@
 #include "identity.h"
 #include "protocol/appliances.h"
 #include "protocol/entries.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 
 static struct daemon_harness node;

@@ -16,6 +16,7 @@
 
 #include "base/file.h"
 #include "daemon_harness.h"
+#include "protocol/methods.h"
 #include "scratch.h"
 #include "sealed_file.h"
 

@@ -14,6 +14,7 @@
 #include "reports/ranked_values.h"
 #include "reports/search_count.h"
 #include "search/message_finder.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define MESSAGES 360U

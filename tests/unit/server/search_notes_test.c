@@ -6,6 +6,7 @@
 #include "merge/record_puts.h"
 #include "protocol/note_list.h"
 #include "reports/search_notes.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define START_MS UINT64_C(1700000000000)

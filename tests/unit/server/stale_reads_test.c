@@ -8,6 +8,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/cases.h"
+#include "protocol/methods.h"
 #include "protocol/pivot.h"
 #include "protocol/rpc_frame.h"
 #include "scratch.h"

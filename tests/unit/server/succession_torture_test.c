@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "daemon_harness.h"
+#include "protocol/methods.h"
 #include "sealed_snapshot.h"
 #include "store/store.h"
 

@@ -6,6 +6,7 @@
 #include "upkeep.h"
 
 #include "node/daemon.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 static struct fixture fixture;

@@ -9,6 +9,7 @@
 #include "verifier.h"
 
 #include "scratch.h"
+#include "store/command.h"
 
 #define STEPS_MAX 1000
 #define CREDENTIALS 2

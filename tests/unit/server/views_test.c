@@ -6,6 +6,7 @@
 #include "views.h"
 
 #include "node/daemon.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 static bool has_standing(struct fixture *fixture, uint64_t node_id, const char *standing)

@@ -23,8 +23,10 @@
 #include "base/stream.h"
 #include "daemon_harness.h"
 #include "protocol/mail_report.h"
+#include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
 #include "search/search_hits.h"
+#include "store/refusal.h"
 #include "store/store.h"
 
 #define LOOP_ROWS_MAX 80 /* For one search or report; most read more than that on their worker. */

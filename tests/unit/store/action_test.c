@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "store/block_expiry.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 static struct command ask_command(const char *request_id)

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "store/alerts.h"
+#include "store/command.h"
 #include "store/mailbox.h"
 #include "store_fixture.h"
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define LIST_MAX 8

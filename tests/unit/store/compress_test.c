@@ -16,6 +16,7 @@
 #include "block_table.h"
 #include "record_store.h"
 #include "store/alerts.h"
+#include "store/command.h"
 #include "store/retention_class.h"
 #include "store_fixture.h"
 #include "store_script.h"

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "store/command.h"
 #include "store_fixture.h"
 #include "store_state.h"
 

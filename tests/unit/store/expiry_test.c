@@ -16,6 +16,7 @@
 #include "block_table.h"
 #include "equal_bodies.h"
 #include "packed_keys.h"
+#include "store/command.h"
 #include "store/deletion_view.h"
 #include "store/retention_view.h"
 #include "store_fixture.h"

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "store/command.h"
 #include "store/seal.h"
 #include "store_fixture.h"
 

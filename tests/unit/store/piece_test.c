@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "db/change_watch.h"
+#include "store/refusal.h"
 #include "store/transfer.h"
 #include "store_fixture.h"
 #include "store_state.h"

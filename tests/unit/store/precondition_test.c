@@ -8,6 +8,7 @@
 #include "precondition.h"
 
 #include "base/text.h"
+#include "store/command.h"
 #include "store/gaps.h"
 #include "store_fixture.h"
 #include "store_state.h"

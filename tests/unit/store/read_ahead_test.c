@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "block_table.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "store_state.h"
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "search_block.h"
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define MINUTE UINT64_C(60000)

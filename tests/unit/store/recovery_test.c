@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define TOKEN "00000000000000aa"

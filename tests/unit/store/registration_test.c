@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "store/command.h"
+
 #define RECORD(serial_, epoch_)                                                                    \
     {                                                                                              \
         .type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {                         \

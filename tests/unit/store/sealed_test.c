@@ -20,6 +20,7 @@
 #include <string.h>
 
 #include "command_fields.h"
+#include "store/command.h"
 #include "store/seal.h"
 #include "store_fixture.h"
 

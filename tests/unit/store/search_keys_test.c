@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define DERIVED (STORE_KEY_KIND_BARE_MAX + 1)

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "search_index.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "store_state.h"
 

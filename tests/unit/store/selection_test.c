@@ -14,6 +14,7 @@
 #include "search/summary_file.h"
 #include "search/value_column.h"
 #include "selection_private.h"
+#include "store/command.h"
 #include "store_fixture.h"
 #include "store_state.h"
 

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "scratch.h"
+#include "store/command.h"
 #include "store/selection.h"
 #include "store/store.h"
 

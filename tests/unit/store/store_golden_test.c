@@ -27,6 +27,7 @@
 
 #include "base/hex.h"
 #include "store_fixture.h"
+#include "store/command.h"
 
 #define PATH_SIZE (SCRATCH_PATH_SIZE + 256)
 #define TABLES_MAX 16

@@ -6,6 +6,7 @@
 #ifndef STORE_SCRIPT_H
 #define STORE_SCRIPT_H
 
+#include "store/command.h"
 #include "store_fixture.h"
 
 #define SCRIPT_RECORDS_MAX 64 /* Numbers that records are known by. */

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "store/refusal.h"
 #include "store_fixture.h"
 
 static void test_life(void **state)

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "store/refusal.h"
 #include "store_fixture.h"
 #include "store_script.h"
 

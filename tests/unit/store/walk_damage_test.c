@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "store/piece.h"
+#include "store/refusal.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
