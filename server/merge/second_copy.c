@@ -135,13 +135,14 @@ struct status second_copy_align(struct store *store, const struct record_batch *
     for (size_t i = 0; !failed(status) && i < records.count; i++) {
         struct message_record *record = (struct message_record *)records.items + i;
         /* Many refused connections share ICID 0. An invalid record is refused later. */
-        if ((record->mid != 0 || record->icid != 0) && !failed(message_record_check(record)) &&
-            record_form_of(record)->kind == RECORD_MESSAGE) {
-            const struct status aligned = align_record(&reader, arena, in_flight, record);
-            if (aligned.code != STATUS_NOT_FOUND) {
-                record_drafts_drop(drafts, i);
-                status = aligned;
-            }
+        if ((record->mid == 0 && record->icid == 0) || failed(message_record_check(record)) ||
+            record_form_of(record)->kind != RECORD_MESSAGE) {
+            continue;
+        }
+        const struct status aligned = align_record(&reader, arena, in_flight, record);
+        if (aligned.code != STATUS_NOT_FOUND) {
+            record_drafts_drop(drafts, i);
+            status = aligned;
         }
     }
     arena_release(&scratch);

@@ -49,6 +49,19 @@ static struct status submit(struct draft_queue *queue, char letter, size_t recor
     return status;
 }
 
+static void play(const char *script)
+{
+    struct draft_queue queue = {0};
+    for (const char *event = script; *event != '\0'; event++) {
+        if (*event == '.') {
+            draft_queue_on_made(&queue);
+        } else {
+            CHECK_OK(
+                submit(&queue, *event, isupper(*event) ? DRAFT_COUNT_MIN : DRAFT_COUNT_MIN - 1));
+        }
+    }
+}
+
 static void test_order(void **state)
 {
     static const struct {
@@ -64,16 +77,8 @@ static void test_order(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct draft_queue queue = {0};
         check_row(rows[i].name);
-        for (const char *event = rows[i].script; *event != '\0'; event++) {
-            if (*event == '.') {
-                draft_queue_on_made(&queue);
-            } else {
-                CHECK_OK(submit(&queue, *event,
-                                isupper(*event) ? DRAFT_COUNT_MIN : DRAFT_COUNT_MIN - 1));
-            }
-        }
+        play(rows[i].script);
         CHECK_SLICE(buffer_slice(&done), slice_of(rows[i].expected));
         buffer_release(&done);
     }
