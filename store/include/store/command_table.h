@@ -30,7 +30,7 @@
  *             OWN, -          what print_NAME() in audit.c says
  *
  * The type, the union of bodies, decoding, apply's dispatch, the preconditions and the audit are made from
- * it; what a row lacks does not compile or link. How to add a command: ARCHITECTURE.md.
+ * it; what a row lacks does not compile or link. How to add a command: CONTRIBUTING.md.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
