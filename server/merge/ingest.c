@@ -28,6 +28,7 @@
 #include "consensus/consensus.h"
 #include "protocol/record_tls.h"
 #include "record_revision.h"
+#include "store/find_applied.h"
 
 /* Of one submission; ingest.h says what happens beyond it. */
 #define REPEATS_MAX 32U
@@ -365,16 +366,15 @@ struct status ingest_start(struct ingest *ingest, const struct ingest_request *r
     assert(request->records.count <= STORE_RECORDS_MAX);
     *ingest = (struct ingest){
         .request = *request, .next = request->records.count, .round = request->records};
-    struct export_view export;
+    struct index_stamp stamp;
     struct status status = store_level(request->store, &ingest->level);
     if (!failed(status)) {
-        status = store_export(request->store, &ingest->arena, &export);
+        status = store_index_stamp(request->store, &stamp);
     }
     if (failed(status)) {
-        arena_release(&ingest->arena);
         return status;
     }
-    ingest->sequence_before = export.last_sequence;
+    ingest->sequence_before = stamp.last_sequence;
     bool is_proposed = false;
     status = propose(ingest, INGEST_STORING, &is_proposed);
     if (!failed(status) && !is_proposed) {
