@@ -32,9 +32,9 @@
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
 
 /* Of libuv: 7 at most do what callers ask for, 7 wait for the archive, 2 for the directory, 1 has
- * the access log, 1 prepares reports, 1 chooses what is deleted, 1 collects the mailbox, 5 are left for what the
- * cluster itself needs. */
-#define WORKER_THREADS "25"
+ * the access log, 1 prepares reports, 1 chooses what is deleted, 1 collects the mailbox, 3 encode and compress
+ * records, 5 are left for what the cluster itself needs. */
+#define WORKER_THREADS "28"
 
 /* Of the C library. Each keeps the space of the largest report that a thread has made in it. */
 #define HEAPS_MAX 4

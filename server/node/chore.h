@@ -13,7 +13,7 @@
  *                 └─────────────────────────────────────────────────┘
  *
  * The alerter, for example, finds in `begin` that there are new records, looks at them in `work`, and proposes its
- * findings in `on_worked`. The compressor needs no thread and proposes in `begin`. The scrubber proposes nothing.
+ * findings in `on_worked`. A chore that needs no thread proposes in `begin`. The scrubber proposes nothing.
  *
  * The runner handles what can happen to any chore:
  *
