@@ -209,6 +209,8 @@ static bool find_near(MDB_cursor *cursor, MDB_val key, MDB_val *value)
 static void invalidate_scan(struct txn *txn, enum table table)
 {
     if (table == TABLE_IDENTITY && txn->hints != NULL) {
+        /* A reader may have used the scan last, and has ended since. */
+        txn->hints->identity_scan.scan.txn = txn;
         scan_close(&txn->hints->identity_scan.scan);
     }
 }

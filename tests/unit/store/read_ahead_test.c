@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "block_table.h"
+#include "record_store.h"
 #include "store/command.h"
 #include "store_fixture.h"
 #include "store_state.h"
@@ -111,6 +112,33 @@ static void test_only_neighbouring_blocks_are_read_ahead(void **state)
     CHECK(!does_reading_blocks_read_ahead(5));
 }
 
+/* The writer's scan of identities outlives the reader that used it last, whose memory is then somebody else's. */
+static void test_the_kept_scan_leaves_an_ended_reader_alone(void **state)
+{
+    (void)state;
+    struct txn txn;
+    struct head head;
+    const uint64_t last = (uint64_t)BLOCKS * BLOCK_RECORDS_MAX;
+    CHECK(fixture_apply(&fixture, record_command(last + 1)) == REFUSAL_NONE);
+    reader_begin(&txn, fixture.store, &fixture.arena);
+    for (uint64_t number = 1000; number <= last; number++) {
+        const struct record_put *put = record_command(number).body.records_put.records.items;
+        const struct story_query query = {.kind = put->kind, .serial = put->serial, .id = put->id};
+        uint64_t sequences[2];
+        CHECK(record_story(&txn, &query, 2, sequences) == 1 && sequences[0] == number);
+    }
+    CHECK(is_reading_ahead());
+    CHECK_OK(reader_end(&txn, fixture.store, true, "record"));
+
+    flushed_begin(&txn, fixture.store, &fixture.arena, &head);
+    txn_set_read_ahead(&txn, true);
+    CHECK_OK(store_flush(fixture.store));
+    const bool reads_ahead = is_reading_ahead();
+    CHECK_OK(flushed_end(&txn, fixture.store));
+    CHECK(reads_ahead);
+    CHECK(!is_reading_ahead());
+}
+
 static void test_an_installed_image_is_read_at_random_too(void **state)
 {
     (void)state;
@@ -128,6 +156,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_long_scan_reads_ahead_until_it_jumps_or_ends,
                                         fill_store, close_store),
         cmocka_unit_test_setup_teardown(test_only_neighbouring_blocks_are_read_ahead, fill_store,
+                                        close_store),
+        cmocka_unit_test_setup_teardown(test_the_kept_scan_leaves_an_ended_reader_alone, fill_store,
                                         close_store),
         cmocka_unit_test_setup_teardown(test_an_installed_image_is_read_at_random_too, fill_store,
                                         close_store),
