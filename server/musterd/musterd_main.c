@@ -31,10 +31,10 @@
 #define EXIT_CONFIG 78
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
 
-/* Of libuv: 7 at most do what callers ask for, 7 wait for the archive, 2 for the directory, 1 has
- * the access log, 1 prepares reports, 1 chooses what is deleted, 1 collects the mailbox, 3 encode and compress
- * records, 5 are left for what the cluster itself needs. */
-#define WORKER_THREADS "28"
+/* The threads of libuv. Writes wait for one too, so there are more than all jobs can take at once: 6 reads for callers,
+ * 2 deep reads, 2 passwords, 2 for the directory, the access log, 16 chores, the drafts, the compressing of an entry,
+ * and 9 for backups, transfers and name look-ups. */
+#define WORKER_THREADS "40"
 
 /* Of the C library. Each keeps the space of the largest report that a thread has made in it. */
 #define HEAPS_MAX 4
