@@ -141,13 +141,14 @@ int main(void)
         }
         print_description(row);
     }
-    (void)printf("\n## Other names\n\n"
-                 "[Scripts](api.md#searching-and-paging) can give a search as pairs of a field and a "
-                 "value. Some fields have another name\n"
-                 "there and in `muster report top`. Take care with `from` and `domain`, which find "
-                 "less than they do in a search text.\n\n"
-                 "| In a search text | In pairs | Only mail has it | Top lists can group by it "
-                 "|\n|---|---|---|---|\n");
+    (void)printf(
+        "\n## Other names\n\n"
+        "[Scripts](api.md#searching-and-paging) can give a search as pairs of a field and a "
+        "value. Some fields have another name\n"
+        "there and in `muster report top`. Take care with `from` and `domain`, which find "
+        "less than they do in a search text.\n\n"
+        "| In a search text | In pairs | Only mail has it | Top lists can group by it "
+        "|\n|---|---|---|---|\n");
     for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
         print_names(row);
     }

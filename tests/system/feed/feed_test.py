@@ -175,7 +175,8 @@ class PairingStore(FakeStore):
                         if answer is self.CLOSE:
                             return
                         failed = isinstance(answer, list)
-                        connection.sendall(msgpack.packb([1, number, answer if failed else None, None if failed else answer]))
+                        error, result = (answer, None) if failed else (None, answer)
+                        connection.sendall(msgpack.packb([1, number, error, result]))
 
 
 FULL = [8, "outbox full"]

@@ -26,8 +26,8 @@
 #include <unistd.h>
 
 #include "base/hex.h"
-#include "store_fixture.h"
 #include "store/command.h"
+#include "store_fixture.h"
 
 #define PATH_SIZE (SCRATCH_PATH_SIZE + 256)
 #define TABLES_MAX 16
