@@ -6,6 +6,9 @@
  * the message is given out. So a message costs little more memory than its lines, and the record is
  * a pure function of them.
  *
+ * A message's facts have a budget in bytes, which mail_facts.c divides among their kinds. What a sender can repeat at
+ * will, such as harmless links and files, stops early, so that findings and outcomes still fit.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MAIL_FACTS_H

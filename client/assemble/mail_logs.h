@@ -29,6 +29,13 @@
  *
  * One thread at a time.
  *
+ * A connection is forgotten when it has been idle for `flush_after_s`, or after MAIL_LOGS_CONNECTION_AGE_S. A later
+ * message on that connection has no IP address.
+ *
+ * If separate runs read two parts of a message, the leader merges them (server/merge/ingest.h). The message can then
+ * lack its IP address, what it should inherit, a server's response, or the link to its bounce. Reading the whole folder
+ * again in one run supplies the address and what is inherited.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MAIL_LOGS_H

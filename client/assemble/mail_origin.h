@@ -1,6 +1,9 @@
 /*
  * Where a message came from: what lines about its connection say of a draft.
  *
+ * A message gets its direction from the line of its mail policy. A rejected connection has no such line, and counts as
+ * incoming. It has a sender and a recipient only if the gateway logs them, as it does with delayed HAT rejection.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MAIL_ORIGIN_H

@@ -4,6 +4,10 @@
  * A line can state its zone in two ways: by the header of its file, and behind its time. A syslog relay adds the
  * second to a time that had none, and takes its own zone for that.
  *
+ * A named zone that agrees with a file's header holds across a change of the clocks. Otherwise the header's offset
+ * holds for the whole file, and feed/feed_offsets.h warns of the error. No option shifts a count of seconds since 1970,
+ * or a time with the offset -00:00.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MAIL_ZONES_H

@@ -11,6 +11,8 @@
  * Gaps that the cluster does not have yet are kept in a file beside the checkpoint (feed_gaps_file.h), which is saved
  * before the checkpoint moves. Lines that are read again after a restart give the same gaps again, which does no harm.
  *
+ * Where the feed cannot tell whose lines it has lost, each appliance that it has heard in the last week gets the gap.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef FEED_GAPS_H

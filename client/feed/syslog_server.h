@@ -15,6 +15,10 @@
  *
  * Each loss, and the end of each connection, is marked in the spool (syslog_losses.h).
  *
+ * The spool is synced four times a second, so a power failure loses what arrived since. A killed process loses what it
+ * had not read from its sockets, which with a full spool can be megabytes for each connection. A failed sync counts as
+ * a loss, too, but reception continues. A connection that breaks or ends within a message loses that message.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SYSLOG_SERVER_H

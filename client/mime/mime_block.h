@@ -10,6 +10,8 @@
  * each line is: a date, addresses, or the subject of the mail around it. The order decides the rest, since all programs name
  * the sender before the recipients. Signatures and invoices have such lines too, so such a block needs two signs of being a mail's.
  *
+ * Reply-To is read only under a known label. In other languages it comes from the gateway's log.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MIME_BLOCK_H

@@ -2,6 +2,11 @@
  * Reading a reported mail (docs/guides/investigate-phishing.md) with GMime. It opens no file and no
  * connection. For one thread, of a process that may crash.
  *
+ * mime_parse.h limits the headers and parts of one file, and the constants below its depth and texts. Links are read as
+ * a browser would read them, also in attached web pages and calendar files, and lose their wrappers. The SHA-256 of a
+ * text attachment is computed with CR LF line endings, as the gateway saw it, however the mail was saved. A mail with a
+ * separate signature is read in full. A report that holds nothing but a damaged .msg file or a ZIP archive is refused.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MIME_MAIL_H

@@ -24,6 +24,14 @@
  * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS. The
  * spool's writer says it by a lock on its file.
  *
+ * A file that cannot be opened is reported, and tried again after LOG_FOLDER_RETRY_MS. Appliances that share a folder
+ * are told apart by their files' headers. A mail log without a header continues the previous file if the run has seen
+ * only one serial number, and its first new MID is among the next LOG_ENDS_MID_STEP_MAX. Any other such file needs
+ * --serial, or is skipped and reported.
+ *
+ * If an appliance's newest file ends in the middle of a connection, the checkpoint waits for that appliance's next file
+ * (assemble/mail_memory.h). All later files stay meanwhile, up to 256 MiB, 512 files or 30 days of the log.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_FOLDER_H

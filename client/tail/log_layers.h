@@ -17,6 +17,10 @@
  * No layer may give more than LOG_LAYERS_RATIO_MAX times the size of the file, all its members together: logs never do,
  * but files made to exhaust disks or time do.
  *
+ * A truncated file, or a tar file without its end mark, gives all that can be unpacked. The block that was cut is lost,
+ * which is about 900 KB of text with bzip2, and 128 KiB with zstd. Concatenated streams and tar files are read whole,
+ * but of concatenated zip files at most one is read.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_LAYERS_H

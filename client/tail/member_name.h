@@ -1,6 +1,8 @@
 /*
  * The name of a file in an archive. Windows writes it in the machine's code page, and does not say which.
  *
+ * A name that is not UTF-8 is read as CP932 or CP850, unless --encoding names another code page, such as gbk.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MEMBER_NAME_H

@@ -17,6 +17,12 @@
  *
  * An export seldom begins where a log file does. So each host's earliest header lines are moved to the front.
  *
+ * If the SIEM has shuffled the lines within one time, the feed warns, because their order is then a guess. A copy can
+ * inherit a finding of that second, or the wrong one of two results can count.
+ *
+ * With --follow, an uncompressed file with one JSON object a line is read as it grows, and is not sorted. Other exports
+ * and archives are read anew after each change or restart.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SIEM_SORT_H

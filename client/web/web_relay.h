@@ -12,6 +12,14 @@
  * recipients or links that are not stored. Without a leader, the node cannot confirm what is withheld: questions fail at
  * once, and /health fails after 30 seconds.
  *
+ * The routes are these. A path may begin with anything, because a proxy may leave its own part in.
+ *   /observe/observables     the sightings of each observable
+ *   /refer/observables       a link to muster's search for each observable, if `page_url` is set
+ *   /deliberate/observables  nothing, because muster has no verdicts of its own
+ *   /tiles, /tiles/tile      the list of tiles, and the definition of one
+ *   /tiles/tile-data         the numbers of one tile (server/reports/tiles.h)
+ *   /health                  whether the relay works
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WEB_RELAY_H

@@ -66,6 +66,10 @@
  *              leader, whose log is shorter: nobody is ever elected. Messages are cut before such
  *              an entry.
  *
+ * The guard corrects six values in libraft's own state: the commit index, `next_index` after a message that was cut,
+ * the end of probing, the configuration after a rollback, the term of a lone voter, and a leader that is gone. TRUNCATE
+ * and INSTALL protect an order that our own log already keeps. They stay because they cost nothing.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef GUARD_H

@@ -24,6 +24,11 @@
  *
  * What the files look like stands in wal_format.h.
  *
+ * A new segment gets zeros ahead of its records, if possible between large batches, which spares most syncs a change of
+ * the file's extents. Between batches those zeros cost one more sync for each 128 KiB, which the metrics do not count.
+ * When the log is opened, its unconfirmed end is written once more before it counts, because after a failed sync it may
+ * be only in the system's cache.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WAL_H

@@ -2,6 +2,9 @@
  * The second step of finding observables: what a word of a plain text (plain_text.h) is, and how sure that is.
  * Pasted texts, lists of indicators and mails all ask here, and differ only in what they do with the answer.
  *
+ * The host of a link is never doubtful. `muster case add` takes a doubtful value only from an argument or a line of its
+ * own.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef FINDING_H

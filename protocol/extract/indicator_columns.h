@@ -8,6 +8,12 @@
  * A table ends at a break, which is a blank line or a heading, if other titles follow. More rows may follow instead,
  * because a spreadsheet has empty rows and a feed has comments.
  *
+ * The sample has 32 rows. With a column of types, a link counts even if its type is "domain", and a SHA-256 even if it
+ * is "attachment", but rows of a type such as "filename" or "subject" are skipped. Without one, a column of notes and a
+ * further column of links to one site are doubtful, in a table of up to INDICATOR_DOUBTFUL_MAX columns. So are the
+ * columns "source" and "link" beside other indicators. If several columns have indicators, one with a title such as
+ * "indicator", "ioc" or "value" alone counts.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef INDICATOR_COLUMNS_H

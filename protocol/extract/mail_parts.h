@@ -2,6 +2,8 @@
  * Encoded parts in the source of a mail (RFC 2045, 6.7 and 6.8). Quoted-printable breaks lines in the middle of
  * addresses and writes "=" as "=3D", so what is found before it is decoded is wrong. In base64 nothing is found.
  *
+ * Numeric references of HTML, such as &#46;, are not decoded.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_MAIL_PARTS_H

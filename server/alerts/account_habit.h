@@ -10,6 +10,10 @@
  * An account without any earlier mail has no habit, and may be a newsletter's first issue. It is judged only if it
  * logs in from outside, or the archive cannot tell.
  *
+ * An alert counts everything that the account sends for a day. An attack that goes on at the same rate after that day
+ * is not detected, because its first hours are then part of the habit. If the archive fails, or mail of the five weeks
+ * was deleted, the alert says that it had little earlier mail to compare with.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ACCOUNT_HABIT_H

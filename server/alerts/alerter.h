@@ -26,6 +26,14 @@
  * The mark begins at the last record that was stored when the cluster rose to level 4. Below that level
  * nothing is done, and delivered malware is only a problem (health/problems_mail.c).
  *
+ * An alert names the people who received the mail or reached the site. If everything was stopped, it names those who
+ * would have. When a held message is released and its delivery is logged, its recipients count as having received it.
+ * Retrying a dead letter and upgrading raise no alert. After a restore, only lines that the backup lacked can raise
+ * one.
+ *
+ * Incoming mail that went to another gateway waits up to 30 seconds for that gateway's log. If the log arrives later,
+ * the alert calls the mail delivered.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ALERTER_H

@@ -5,6 +5,13 @@
  * sorted table of them, and only what is found there is compared. In both, a link also takes the web
  * requests and the links in mail that belong to it (protocol/link_visit.h).
  *
+ * Mail and web requests have separate alerts. Connections that were not decrypted raise one alert for their host, and
+ * mail that has a watched link in another form gets an alert of its own.
+ *
+ * A watched address also matches a Reply-To that is logged only as its domain, as a possible match. That holds only if
+ * replies would go elsewhere: pay@evil.example does not match mail whose From header or envelope sender is at
+ * evil.example or news.evil.example.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WATCH_SET_H

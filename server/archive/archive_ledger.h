@@ -17,6 +17,11 @@
  * The line of an expired month ends with the census that follows its purge. The deleter waits for a
  * census of its records, so it deletes none that a pending purge would take from the archive.
  *
+ * A census only counts. So a changed document is noticed only while the cluster still has its message, and a document
+ * that somebody has added is taken for an archived message. After the restore of an older backup, messages can be
+ * reported as lost from a repaired index, if the index was lost while they were back in the cluster. `muster archive
+ * forget` clears that report.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ARCHIVE_LEDGER_H

@@ -9,6 +9,9 @@
  *
  * While the archive has lost mail, the search is repeated: a restored index may have more.
  *
+ * Documents that are restored from a snapshot lack later verdicts. So all verdicts are loaded and searched for again
+ * when a census sees documents return, every hour, and on `muster archive verify`.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ARCHIVE_RECALL_H

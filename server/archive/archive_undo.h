@@ -6,6 +6,9 @@
  *
  * A document stays whole if it has a revision that was stored in another way: it may be the only copy of that.
  *
+ * Each document that is freed gets an empty substitute beside it. The next import may fill the freed place with a
+ * higher sequence, and the ledger (archive_ledger.h) would then miss a document.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ARCHIVE_UNDO_H

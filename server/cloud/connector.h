@@ -8,6 +8,14 @@
  *
  * Muster neither brings nor starts the program. It speaks plain HTTP, on this machine only.
  *
+ * A call without an answer, or with 3xx, 404, 405, 408, 425, 429 or 5xx, is tried again with the same token, at least
+ * once a minute. After a 409 the registration is "not confirmed", because it could be somebody else's. Any other 4xx
+ * fails it.
+ *
+ * The program keeps the region in a *context*. muster creates one, and deletes it again if the token is refused. If a
+ * context exists already, or the answer to its creation is lost, muster cannot know the region, and the registration is
+ * "not confirmed", too.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_CONNECTOR_H

@@ -4,6 +4,10 @@
  * KNOWN, from the service's published description: the calls, and the keys of instances and types. INFERRED: that an
  * external reference can serve as a key (names are not unique), and that the generic type exists in every region.
  *
+ * The leader checks the module every `device_heartbeat_s`, and every 30 seconds while there is a problem (cloud_relay.c
+ * has the steps). If the cloud has no generic type for relays, muster creates a type of its own, which stays after a
+ * deregistration. After `deregister --forget` the module stays, and the next registration takes it over.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_INSTANCE_H

@@ -10,6 +10,9 @@
  * over the next one is asked for, by a request that is in the store first; renewals and heartbeats
  * take turns while it is not given.
  *
+ * Each renewal makes a new device key. That costs nothing, because every signing request differs and must be stored
+ * anyway. A device that the cloud refuses does not hold the export, which does not use the device.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REGISTRAR_H

@@ -25,6 +25,9 @@
  *   server/handlers/handle_admit.c      the node's signed statement is not valid
  *   join_request.c                 the cluster's answer does not match the token, or it is too old to keep the node's leftovers
  *
+ * A cluster that uses the cloud asks there about the joining node's serial number. If it gets no answer, the join
+ * continues, with a note in the audit log.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ADMISSION_H

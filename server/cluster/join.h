@@ -10,6 +10,10 @@
  * unlocks the node and leaves nothing behind; the cluster forgets an admission that is not followed
  * up (doubt.h: and the node finds out).
  *
+ * A stolen member cannot intercept a new node. The node talks only to the keys that its token names, and sends a
+ * signature for that one connection instead of the token's secret. The leader contacts the node only after it has
+ * verified the token (join_probe.h).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_JOIN_H

@@ -6,6 +6,8 @@
  * The state decides who is a member; this worker only follows it. So a leader that dies half way
  * leaves nothing that the next one would not see and finish.
  *
+ * A leader that is stopped takes up to two seconds to replace the voters that are down, and then hands over.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_MEMBERSHIP_WORKER_H

@@ -3,6 +3,10 @@
  * to the cluster where that was asked for, and removes those that hold nothing any more, but for the
  * newest.
  *
+ * Giving continues after a restart, pauses while the export's queue is full, and leaves out discarded records. It makes
+ * a duplicate in the cloud in one case: the node was deregistered in the middle of an export, and the answer was lost.
+ * Those records count as undelivered, and are exported again under the cluster's name.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SAVED_H

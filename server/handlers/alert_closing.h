@@ -3,6 +3,9 @@
  *
  * Each alert has a command of its own, and so a line in the audit log. If the call fails on the way, the rest stay open.
  *
+ * A containment closes alerts in the name of the person who confirms it. It does so when the case is stored, before its
+ * actions end. It closes only alerts of reported mail, because the other kinds call for more than a containment.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ALERT_CLOSING_H

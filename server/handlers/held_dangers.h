@@ -4,6 +4,10 @@
  * A copy is described as the action that would release it, so a list, a release and the later record of that release
  * all take it for the same message.
  *
+ * A copy whose log is missing is possible malware if it is in the quarantine Virus, and otherwise gets no warning. A
+ * batch releases no copy that could not be looked up. That happens while the archive does not answer, and for spam at a
+ * management appliance without a recipient. A batch is judged when it is stored, so a later verdict does not stop it.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_HELD_DANGERS_H

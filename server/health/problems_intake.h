@@ -2,6 +2,10 @@
  * Problems on the way in: appliances that are silent or not understood, feeds in trouble, and whether
  * new mail is stored at all.
  *
+ * An appliance's log is reported as not understood if at least 100 lines of a day are unknown, and these are 90 % of
+ * its lines. If the appliance sends no mail log, 20 % are enough, because each unknown line of another log is a lost
+ * record.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_PROBLEMS_INTAKE_H

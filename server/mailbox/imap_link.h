@@ -8,6 +8,9 @@
  * libcurl connects again when it finds the connection closed. Each command therefore names the folder's UIDVALIDITY, and
  * fails if a UID may have come to mean another message.
  *
+ * A server is busy if it refuses a command with [UNAVAILABLE] or [INUSE], or with the words by which Exchange Online,
+ * Gmail and Yahoo throttle a client (imap_text.c). A folder gets a prefix such as "INBOX." if the server needs one.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_IMAP_LINK_H

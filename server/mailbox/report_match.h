@@ -4,6 +4,9 @@
  *   1. The plan of the alert's email has both emails in one group (campaign/wave_groups.h).
  *   2. The two share a new link. Senders and subjects may then differ, and no gateway need have logged the link.
  *
+ * On a new host, two links may differ in their query, or altogether if the gateways have logged that host. A link to a
+ * known sender's own site is not enough. A report joins only while the alert's email is still in the logs.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REPORT_MATCH_H

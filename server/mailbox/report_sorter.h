@@ -13,6 +13,26 @@
  * An alert keeps the most complete email that a recipient has reported, and its figures are those of that triage.
  * A report opens an alert that is new or done only if the campaign has grown, and no case has dealt with all of it.
  *
+ * A report is "not junk" if its subject begins with "Not junk:" or "2|", and the reported email's subject does not.
+ * Mail reports no email if it is addressed to the mailbox, and either holds no other email or has the headers of an
+ * automatic reply or a bounce. A report with several emails is set aside if any of them is, or if it holds more than
+ * SORTER_EMAILS_MAX.
+ *
+ * Each From address counts once as a reporter. The logs must have it as a recipient of the email, as a member of an
+ * alias that the gateway resolved, or as a recipient of mail with the same sender and subject within a day. Accepting a
+ * claim makes the first STORE_ALERT_UNCONFIRMED_MAX other senders reporters, and gives the triage the most complete of
+ * their emails.
+ *
+ * A report of an unknown email waits until mail is logged that came after the report, or 15 minutes after the email's
+ * newest Received header. For up to WAITING_GATEWAY_LAG_MS it waits for each gateway that had mail in the day before.
+ *
+ * A closed alert keeps counting reports, and the first report by a recipient reopens it. A case has not dealt with the
+ * campaign if it lacks a recipient, a click, a reply or a later delivery, if nobody has decided on a held copy, or if
+ * the reported email was released or left unticked.
+ *
+ * At the limit of open alerts, only a recipient's report displaces another alert. An alert that no recipient has
+ * reported goes first, then graymail, then a known sender's, and among those the oldest.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REPORT_SORTER_H

@@ -18,6 +18,9 @@
  *
  * Nothing is joined below RECORD_HAND_OVER_LEVEL, and records from before it only once one of them gets another part.
  *
+ * The second message also takes its TLS on arrival and its direction from the first, and the first gateway's address
+ * becomes its `relay_ip`.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_HAND_OVER_H

@@ -1,6 +1,18 @@
 /*
  * Merging two records of one message. ingest.h explains when that happens.
  *
+ * A log can arrive twice, so a second beginning does not always mean a second message. message_continues() tells the
+ * uses of a MID apart, but most lines do not say which use they mean. For example:
+ *   1. MID 7 from March is still held when the gateway is reset.
+ *   2. The end of a new MID 7 from April is read before its beginning. Those lines join the March message.
+ *   3. The beginning is read, and the feed warns (message_hides_beginning()). The two messages stay mixed, and the
+ *      retention deletes both with the first.
+ *
+ * A scanner's line has only a MID, so it joins the message with that MID within a day, whichever log is read first. It
+ * can therefore mix two messages that are less than a day apart, or two days if its zone is wrong. It moves to the
+ * second message once that begins. If it was stored before the first message, a search for its file or verdict finds
+ * both. A scan without a message counts as a message itself.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_MESSAGE_MERGE_H

@@ -9,6 +9,9 @@
  * A message that comes again in another year is not shifted, for no search of the right period would find it. It is
  * stored again, and its feed is told.
  *
+ * A shift is at most 26 hours. The two records must agree in MID, ICID, Message-ID, recipients and DCIDs, as far as
+ * both have them. A rejected connection without an ICID cannot be recognised, and counts again.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ZONE_SHIFT_H

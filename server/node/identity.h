@@ -14,6 +14,9 @@
  * stages a new lineage beside it; one rename of CURRENT makes it the node's life, and until then
  * nothing has changed. Leaving does the same with a fresh standalone lineage.
  *
+ * A node is identified by its P-256 key, from which node_id_of_certificate() derives its id. A cluster's first node
+ * creates the CA.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_IDENTITY_H

@@ -14,6 +14,8 @@
  * Logs are stored and searched as ever, and every setting can be changed. The registration is still watched, because
  * the administrator needs to know what became of it.
  *
+ * A connector or a relay can be forgotten during the pause, but not registered, deregistered or handed over.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_RESTORE_PAUSE_H

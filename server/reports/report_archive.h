@@ -4,6 +4,9 @@
  * Each function returns the cut. The caller adds what the cluster counts, and calls report_overlap_check().
  * It is 0 if the period does not reach the archive, or the archive does not answer.
  *
+ * An answer from OpenSearch may have 300,000 values. The candidates for a top list are the 5,000 highest values of each
+ * side, or 40 more than the list's rows if ranking is slow.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REPORT_ARCHIVE_H

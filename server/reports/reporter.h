@@ -8,6 +8,8 @@
  * Nothing is written to the state. A new leader sends the whole week again, in one call, and the cloud
  * recognises the reports that it has by their external ids.
  *
+ * Hours are those of UTC. Reports do not count in the export's totals.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REPORTER_H

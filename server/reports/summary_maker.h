@@ -2,6 +2,10 @@
  * Saves the summaries of every key before anybody asks, because a top list without them reads every record
  * (docs/developers/adr/0011-search-index.md). After a deletion it removes the files that have values of those records.
  *
+ * A file is due for every 16,384 records, but none is written during an import. Each file has a share of a tenth of the
+ * records' size, and can borrow what other files leave. What does not fit is counted from the records. A file that a
+ * deletion has removed is made again about ten minutes later.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SUMMARY_MAKER_H

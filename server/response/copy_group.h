@@ -10,6 +10,9 @@
  * mark tells of an error answer, or of a scheduled exit that has passed. One that is still held is watched for a while,
  * as a request may be under way. Then a deletion is sent again, and a release is unknown: twice might deliver twice.
  *
+ * One request acts on up to 100 copies. A read that gets no answer or a server error is tried up to three times. When
+ * an appliance does not answer, the batch's remaining items for that appliance fail at once.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_COPY_GROUP_H

@@ -6,6 +6,12 @@
  * which row is which message. If two rows fit equally, the copy is unsure: its answer has no number, so
  * that nobody acts on it.
  *
+ * A quarantine that a CEF log calls MY REVIEW is also tried as My Review. The headers of spam are read for five
+ * seconds, and the remaining spam has no known MID.
+ *
+ * Policy, virus and outbreak quarantines tell when a copy will leave by itself, and whether it is then released or
+ * deleted. INFERRED: how an appliance words that.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_HELD_COPIES_H

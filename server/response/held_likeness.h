@@ -13,6 +13,9 @@
  * message. So an equal number counts as the MID, but another one rules nothing out: spam with the same
  * sender, recipient and subject within 10 minutes is guessed, until its headers tell the MID.
  *
+ * The Message-ID is not compared, because the sender chooses it. In a subject, spaces and tags such as [SPAM] at either
+ * end are ignored. A subject with other added text, or one that is not decoded, is guessed.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_HELD_LIKENESS_H

@@ -6,6 +6,8 @@
  *
  * The read decides, not the answer to the change. So all of it can be repeated.
  *
+ * A dictionary is full when the gateway's listing of it nears REST_ANSWER_SIZE_MAX.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_LISTING_H

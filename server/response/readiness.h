@@ -10,6 +10,16 @@
  *
  * Calls with a visit are for its `run`.
  *
+ * A row of the check fails or is unsure for these causes:
+ *   - A dictionary fails if it is missing, unreadable or full, has a wrong setting, or is hidden by one at machine
+ *     level. It is unsure if the gateway does not know the machine's name.
+ *   - A filter fails if it is inactive or invalid, negates its condition, or has a threshold above 1. It is unsure if
+ *     it has further logic, does not quarantine, drop or bounce, or follows a filter that may skip it. The row is also
+ *     unsure if no readable message filter uses the dictionary, and then names the other filters that fill Policy.
+ *   - A quarantine fails if a right is missing or the search fails, even if a management appliance has that quarantine
+ *     too. A policy quarantine is unsure if it shows no message, and its settings cannot be read or lack muster's user.
+ *     The spam quarantine is unsure if it refuses the search.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_READINESS_H

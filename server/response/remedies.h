@@ -17,6 +17,12 @@
  * only if it has answered. So a silent one delays the others only when they are to undo a change of a
  * term that it has still to make: it might answer late, and make it after them.
  *
+ * An expiry is an action by "muster" with the reason "expired". The pause after a failed one begins at a minute, and
+ * doubles up to about an hour. For the value that failed, the pause grows to a day. A restored cluster acts on the
+ * expiry dates of its backup once it is resumed.
+ *
+ * An action is completed only when every gateway has completed it. A silent gateway fails within VISIT_MS_MAX.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REMEDIES_H

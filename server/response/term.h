@@ -22,6 +22,16 @@
  * wrote a URL in its one spelling, as (^|[\s"<>])http://a[.]test/b[?]c($|[\s"<>]). Release 0.4.0
  * wrote what the present form means, but began with (^|[^A-Za-z0-9/]).
  *
+ * A URL's term matches after any character except an ASCII letter, a digit or "/". It matches before a space, one of
+ * "'<>]#, a character outside ASCII, a reference such as &gt;, or the end of the text. Any of .,;:!?) may stand before
+ * that ending, so "(URL)" and "See URL." match. The term takes &amp;, and numeric references for &, +, = and @. It does
+ * not match the URL with a period after the host, with other references or percent-encodings, or directly before * or
+ * &. A block can be removed by any spelling, except one with a character reference.
+ *
+ * A fragment is kept if it has one of /!?&:, looks like #id=7, or directly follows the host and has no "@". A URL with
+ * about 25 parameters or more is too long for the variants, and gets the form of release 0.3.0. A value is refused if
+ * its term would exceed TERM_SIZE_MAX, or would not match the value itself, as with the port :080.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_TERM_H

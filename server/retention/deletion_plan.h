@@ -2,6 +2,9 @@
  * Plans: what the rules would delete, as figures that an administrator can judge, and whether it waits for one.
  * They are made on a worker thread, of what was flushed last. deleter.h has the overview.
  *
+ * The plans also name the appliances whose records arrive expired. `muster status` warns if these are an appliance's
+ * latest records, or are more than BRAKE_PAUSE_MS past the retention, because both suggest a wrong clock.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_DELETION_PLAN_H

@@ -10,6 +10,10 @@
  *   enabled   not set     kept     kept                                 deleted
  *   enabled   set         kept     kept                                 kept; feeds wait
  *
+ * At a limit, expired records go first, and neither the brake nor GRACE_DAYS protects them. A record counts as expired
+ * there only if it is past its retention by both the leader's clock and the dates of the 20 newest records
+ * (brake_find_agreed_time()). So a clock that is a year ahead does not make current mail go before web requests.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_DELETION_RULES_H

@@ -1,6 +1,9 @@
 /*
  * Intake: whether the leader may propose submitted records, given its limits. deleter.h has the overview.
  *
+ * An import that fills the store partway through can push out its own oldest records. The feed then warns, and --remove
+ * keeps those files (client/tail/log_folder.h).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_INTAKE_H

@@ -5,6 +5,9 @@
  * released, and otherwise in `harmful`. The newest case that has a message's key decides. Records are not changed, so
  * the mark also holds for archived mail, and ends when its case is deleted.
  *
+ * A held message keeps its mark if it is released on the gateway, also under a new MID. If a contained search finds
+ * only one group, with nothing held or released, its messages are marked without a tick.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_CASE_MARKS_H

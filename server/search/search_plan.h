@@ -7,6 +7,18 @@
  *
  * search_terms_match() defines what a search means. The others find the same messages without reading each.
  *
+ * One search, from text to page:
+ *   1. The text, such as `from:ann invoice`, becomes terms (protocol/extract/search_text.c, search_terms.c). Names of
+ *      appliances are serial numbers by then (rpc/appliance_names.h).
+ *   2. The terms, the period and the appliance are the plan. It waits for a worker thread (reads.h).
+ *   3. The evaluator (search_match.h) makes the plan's set. A count or a report takes the whole set, and reads only the
+ *      messages that are still doubtful. A list takes the set a period at a time, the newest first, and visits each
+ *      message once.
+ *   4. Messages that the cluster has deleted come from OpenSearch (archive/archive_reach.h). If that fails, the answer
+ *      names the period that it lacks.
+ *   5. The messages fill a page that fits one answer (record_page.c).
+ *   6. What the answer may lack (reports/search_notes.c) becomes its list of notes (protocol/answer_notes.h).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SEARCH_PLAN_H

@@ -9,6 +9,10 @@
  *
  * Spam may have several copies. The log tells whose copy a number is; without that line, the quarantine does.
  *
+ * The quarantine is searched a second time for that. The action is recorded for the whole message if that search fails,
+ * if it shows more than REMEDY_RECIPIENTS_MAX recipients or an address that is not in the log, or if the message is a
+ * large mailing.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ACTION_TARGET_H

@@ -5,6 +5,8 @@
  * is told that they do not exist. So each remembers its organisation: a relay as its tenant, and a case from the
  * moment at which the cluster changes to another.
  *
+ * If an access token names no organisation, only the regions are compared.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_ORGANISATION_H

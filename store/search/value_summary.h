@@ -2,6 +2,8 @@
  * Counting the values of a segment's records, and what is kept of it in a summary: a floor, and the
  * values that occur more often than that, each with its excess over the floor.
  *
+ * A summary keeps at most the 1,024 most frequent values, and its floor is the highest count that was left out.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_VALUE_SUMMARY_H

@@ -1,5 +1,7 @@
 """The right answers, by SQL from the truth. What a key or a report means is taken from docs/reference/search.md.
 
+The rarer rules of counting are in protocol/include/protocol/record.h.
+
 An answer is a list of rows. A column whose name begins with "_" is not compared: "_fate" explains a difference, and
 rows with the same "_rank" may come in any order.
 
@@ -389,7 +391,7 @@ class Expected:
             GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
 
     def sighting(self, record: Row, omitted: tuple[str, ...]) -> Row:
-        """docs/guides/export.md says what is sent."""
+        """docs/guides/export.md and protocol/include/protocol/sighting.h say what is sent."""
         def sent(values: list[str]) -> list[str]:
             return [value for value in values if "internal" not in omitted or INTRANET not in value]
         listed, is_web = self.listed(record), record["kind"] == "request"

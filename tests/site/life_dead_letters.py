@@ -1,4 +1,4 @@
-"""Dead letters (docs/guides/retention.md): the cloud refuses some records for a while,
+"""Dead letters (docs/guides/export.md): the cloud refuses some records for a while,
 and they are retried in random order.
 
 A retry puts a record behind the later ones of its message. The model's items stay as they are, and so must all answers.

@@ -1,9 +1,9 @@
 """The model of a life: for each item, whether the cluster must keep it, may have deleted it, or must have.
 
-The rules are those of docs/guides/retention.md. They leave muster some freedom: when it deletes, how many records a
-message takes, and whose clock leads. So the model keeps bounds, and is told after each step which items are left. That
-only chooses among the outcomes that the rules allow; judge() refuses all others. What an item looks like never comes
-from muster.
+The rules are those of docs/guides/retention.md and server/retention/deletion_rules.h. They leave muster some freedom:
+when it deletes, how many records a message takes, and whose clock leads. So the model keeps bounds, and is told after
+each step which items are left. That only chooses among the outcomes that the rules allow; judge() refuses all others.
+What an item looks like never comes from muster.
 
 Deleting happens in the background, so a deletion may rest on any state since the last check. Hence allow() is called
 after every change, and what it allows stays allowed until the next check.

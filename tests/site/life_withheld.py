@@ -1,5 +1,7 @@
 """What the simulated cloud has received, against what the administrator withholds (docs/guides/export.md).
 
+protocol/include/protocol/withheld.h has the rarer rules.
+
 The values come from the items. A recipient of one message may be the sender of another, so each sighting is compared
 with its own message or request.
 

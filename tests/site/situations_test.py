@@ -296,7 +296,8 @@ def test_reset_within_a_scanner_log(one: Gateway) -> None:
             whole = [(mid, name, {ANN: "quarantined" if is_held else "delivered"})
                      for mid, name, _, is_held in uses if name == wanted]
             gateway.has(f"subject:{wanted}", *whole)
-            # Held mail that is stored behind a later scan of its MID has that file's keys too (docs/reference/logs.md).
+            # Held mail that is stored behind a later scan of its MID has that file's keys too
+            # (server/merge/message_merge.h).
             is_exact = (order, wanted) != ("before", "new")
             gateway.has(f"file:{wanted}.exe" + ("" if is_exact else " not result:quarantined"), *whole)
 

@@ -25,7 +25,7 @@ Rows = list[tuple[Any, ...]]
 
 
 def edges_ms(days: int, now: int) -> list[int]:
-    """As docs/guides/export.md says: 24 hours or calendar days in UTC, up to the end of the present hour."""
+    """As docs/guides/relay.md says: 24 hours or calendar days in UTC, up to the end of the present hour."""
     step, count = (HOUR, 24) if days == 1 else (DAY, days)
     return [*((now // step - before) * step * 1000 for before in range(count - 1, -1, -1)),
             (now // HOUR + 1) * HOUR * 1000]

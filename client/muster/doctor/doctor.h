@@ -3,6 +3,9 @@
  * (cmd_doctor.c), those of the cluster from what any node may read (doctor_cluster.c), and those of a
  * node that does not answer from outside (doctor_outside.c).
  *
+ * The file of --report (doctor_report.c) shows up to MAIL_SAMPLES_MAX kinds of unknown line for each log. A login that
+ * an appliance has refused is not tried again for it. A part that cannot be gathered says why, and the rest is written.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef DOCTOR_H

@@ -3,6 +3,9 @@
  *
  * A problem may quote the cloud. Its words lose their control characters, and never stand in a command line.
  *
+ * A channel that takes more than a minute has failed. It is tried again with a test message if no notice waits. A
+ * service that starts within ten minutes of a change to notify.conf sends one test mail.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICE_CHANNEL_H

@@ -2,6 +2,8 @@
  * Defanging: https://evil.example/a becomes https[:]//evil[.]example/a. Mail programs and chat services make a link of
  * a bare domain, too, and some fetch it for a preview.
  *
+ * muster's own advice and the text of `muster notify send` are not defanged.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICE_DEFANG_H

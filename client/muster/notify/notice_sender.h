@@ -4,6 +4,8 @@
  * It is the leader, if its notifier reports that the channel works, or else the first member whose notifier does. If
  * the channel fails everywhere, the same order holds among those that have it.
  *
+ * Every host reports when its own musterd is down. A missing leader is reported by the voters and one other member.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICE_SENDER_H

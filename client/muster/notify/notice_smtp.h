@@ -7,6 +7,9 @@
  *
  * A password is sent only to a relay with such a certificate, whatever the form.
  *
+ * The login uses PLAIN or LOGIN. If the relay rejects one recipient, the others still get the notice. A deferred
+ * recipient is tried again for a day, with a warning after an hour.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICE_SMTP_H

@@ -2,6 +2,9 @@
  * Posting notices to a webhook. Its URL is a secret: it is read from a file for each message, and stands in no
  * error.
  *
+ * A URL that contains /triggers/manual/paths/invoke is taken for a workflow of Microsoft Teams. That also gets the text
+ * as an Adaptive Card, which is cut at about 10 KB.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICE_WEBHOOK_H

@@ -11,6 +11,11 @@
  * once one sender has had ample time for it, and says that nothing waits. So the next sender neither repeats it nor
  * misses it or its end. In doubt a notice comes twice.
  *
+ * Notices that are due together share one message, which names at most RPC_ALERTS_MAX alerts. After a burst, the pause
+ * between messages is ten times the delay. A message that matches the watched search is news for an hour after it is
+ * stored. Alerts of reported mail share one notice, and so do those of reports that were set aside. It is about the
+ * alert that changed last, and quotes the logged subject, but no text of a report.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICES_H

@@ -5,6 +5,9 @@
  * Every change may carry a `request_id` of the caller's: the same one again gives the first answer, so that
  * a lost answer can be asked for.
  *
+ * After the current case is closed, `muster case show`, `report` and `reopen` still refer to it, but a change needs its
+ * number. A withheld observable that is allowed later goes to the cloud with the next change or refresh.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_CASES_H

@@ -14,6 +14,11 @@
  * Leaving a group outside the campaign does not make a decision `partial`. Leaving a copy that looks like the reported
  * mail does, even if the triage's search does not find it.
  *
+ * On the node, case.plan reads the campaign, forms its groups and finds the held copies
+ * (server/handlers/handle_contain.c). case.confirm (handle_confirm.c) also judges whether a copy is dangerous
+ * (held_dangers.h). One command stores the case and its batch (store/apply/apply_action.c), and the leader carries the
+ * batch out (server/response/remedies.h).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_CONTAINMENT_H

@@ -25,6 +25,9 @@
  * Search keys are made of one record and without a clock. So they do not know DELIVERY_MAYBE_EXPIRED: `result:` finds
  * the outcome as it was logged, and the answer shows the state.
  *
+ * Search keys, reports, alerts, the help desk and containment plans all read deliveries. Reports and plans follow an
+ * email across its MIDs with server/search/message_copies.h.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_DELIVERY_H

@@ -6,6 +6,14 @@
  * Only the last step guards the content of mail. It sees the keys as the search's own parser has read them, so a
  * mistake in the steps before it can spoil an answer, but cannot ask for a subject.
  *
+ * Values that are joined by "or" or by commas, or that stand on lines of their own, are alternatives. Words that look
+ * like a name are read as follows:
+ *   - Ann Lee finds her mail if the name has only one address, and that address spells the name (the note
+ *     person_searched). Otherwise the caller gets addresses to choose from.
+ *   - "Ann Lee" in quotes finds mail with this name in its From header.
+ *   - ann bob, in lower case and nobody's name, finds mail in which each word matches a sender or a recipient (the note
+ *     person_split).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_DELIVERY_QUERY_H

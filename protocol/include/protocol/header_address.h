@@ -4,6 +4,9 @@
  * From is stored decoded, so its name may hold any quote, bracket or address, and the grammar of RFC 5322 no longer
  * applies. Only one address is read: otherwise containment would take honest mail that only names a phisher.
  *
+ * A header is *plain* if it has the form `ann@example.com`, `Ann <ann@example.com>` or `ann@example.com (Ann)`, and
+ * does not look like a list.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_HEADER_ADDRESS_H

@@ -15,6 +15,8 @@
  *
  * No signature is checked, so the target is where the link claims to lead.
  *
+ * A top list of links shows the target in place of a wrapper, and both links of any other carrier.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_LINK_H

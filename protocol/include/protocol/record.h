@@ -12,6 +12,12 @@
  * One table serves the dialects of base/codec.h: CODEC_SHORT for the stored body, CODEC_NAMES on
  * the RPC.
  *
+ * Reports count the copies of a split or rewritten message in its place (record_is_counted()). Recipients who were
+ * rejected on arrival count with the last copy, which has the result `partial` once it is delivered. One rare case
+ * counts twice: a feed restarts after reading the original, and the gateway then copies the copy again.
+ *
+ * The total of a search, a case or an indicator includes uncounted messages only if no other mail matches.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_RECORD_H

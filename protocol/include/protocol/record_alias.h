@@ -4,6 +4,10 @@
  * An alias is among a record's `recipients`, but has no outcome. `aliases` names its members, which may be aliases
  * in turn. A split or rewritten copy has those aliases of its original that lead to one of its own recipients.
  *
+ * A record keeps the members of up to MESSAGE_ALIASES_MAX aliases, from 3 KiB of lines. Beyond that, and in records
+ * from before level 6 or from an older feed, an alias has the results of all accepted recipients. A search for that
+ * alias may then find only the original, and not its copies.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_RECORD_ALIAS_H

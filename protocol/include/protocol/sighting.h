@@ -6,6 +6,11 @@
  * same bytes, whichever node writes them and whenever: nothing of the node or of the time of
  * sending is in it (one key never has two bodies, unless an administrator changes the options).
  *
+ * A proxy's request for a login has the state "login required", and does not count as blocked. A threat in a scanner's
+ * log is High unless it was repaired, because that log does not say what became of the message. Later removals from
+ * mailboxes are counted in the description, and change neither severity nor resolution. The description is Markdown,
+ * with untrusted text marked as code. A user name without a password stays in a URL.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SIGHTING_H

@@ -13,6 +13,8 @@
  * clicked. The sender's domain is omitted if ordinary visits to it would count as clicks. A case counts up to 20,000
  * messages.
  *
+ * A case cuts each text of its messages and people at WAVE_TEXT_SIZE_MAX bytes.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_WAVE_H

@@ -9,6 +9,14 @@
  * address under `recipients`, and every URL under `web-urls`. So it does with the addresses in links
  * and texts of a record that does not list all its recipients.
  *
+ * Some texts are withheld whole, because they could quote a value in any form:
+ *   - Each of `subjects`, `recipients` and `internal` withholds a filter's Custom Log Entry.
+ *   - `recipients` and `internal` withhold the receiving host's answer.
+ *   - `subjects` withholds all file names of a record without a subject, such as a scan.
+ *
+ * A split or rewritten copy may not list all recipients of its content. So under `recipients` it also loses file names
+ * with "=", and a sender or Message-ID that seems to embed an address. Links within links are decoded and searched.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_WITHHELD_H

@@ -5,6 +5,8 @@
  * A listing sets it when its last gateway is settled, if it is done at one, or was marked `may_be_sent` because one
  * lacked the term. A mark with the code block_permanent takes `expires_ms` from the listing instead.
  *
+ * A containment never puts an expiry on a block that was permanent.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_BLOCK_EXPIRY_H

@@ -12,6 +12,9 @@
  *
  * A gap goes when the records of its period are deleted, with an archive when they expire there.
  *
+ * If an accepted gap grows later, the new part is open. Beyond GAPS_MAX, gaps of different logs are joined last. No
+ * import fills such a joined gap, or one whose appliance the feed did not know, so an administrator has to accept it.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_GAPS_H

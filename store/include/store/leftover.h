@@ -14,6 +14,12 @@
  * module in an organisation. A place holds one registration. So a leftover also ends when the cluster is registered or
  * deregistered in the same place, or sees that the appliance is not registered.
  *
+ * A registration also becomes a leftover if muster last saw it on an appliance whose login is then removed or replaced,
+ * and it was not the cluster's own. When a registration that names a server is corrected, a serial number that was set
+ * by hand stays as a leftover, because it could belong to a second registered appliance.
+ *
+ * A node that was reinstalled, or whose store cannot be opened, brings no leftovers.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_LEFTOVER_H

@@ -4,6 +4,12 @@
  * If the leader's clock was the wrong one, those dates were right, and answers about them lack records. The time from
  * which a class is complete cannot tell that: it would call everything before them incomplete, too.
  *
+ * When such a period comes, searches of it carry a note, and no hourly reports are sent for it. With an archive, those
+ * records are missing from searches and reports until the cluster's retention has passed their date.
+ *
+ * An administrator who confirms dates in the future says that they were wrong. If a limit had moved the time from which
+ * their class is complete into the future, the confirmation lowers that time again.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_MISDATED_H
