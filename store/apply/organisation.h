@@ -5,7 +5,7 @@
  * is told that they do not exist. So each remembers its organisation: a relay as its tenant, and a case from the
  * moment at which the cluster changes to another.
  *
- * If an access token names no organisation, only the regions are compared.
+ * If the token of the client in use names no organisation, a change of client compares only the regions.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
