@@ -5,6 +5,8 @@
  * is told that they do not exist. So each remembers its organisation: a relay as its tenant, and a case from the
  * moment at which the cluster changes to another.
  *
+ * If the token of the client in use names no organisation, a change of client compares only the regions.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_ORGANISATION_H
