@@ -3,6 +3,10 @@
 
 Each difference is printed with a command that repeats it. The programs are those in $MUSTER_BUILD.
 
+The comparison allows three things. A top list that is approximate is asked for again. Records of the same time may
+come in any order. A count may be unknown if it is for a part of an address, a network or words. Beyond 50,000
+records, the earlier part of whole CSV files and exports is not compared, because both answers are held in memory.
+
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse

@@ -4,6 +4,15 @@
 After each step, the cluster is compared with a model that follows every message, and with the simulators. A failure
 prints its steps, and the command that plays them again. The programs are those in $MUSTER_BUILD.
 
+The seed chooses one node or three, and a subset of life_operations.py. After 50 days of logs, a life plays 16 of these
+operations in random order, over some months of a shifted clock. The command that a failure prints repeats the steps,
+but not the timing of kills and elections.
+
+The random search avoids bulky mail, and late parts whose message is gone. It begins once all members are upgraded.
+Dead letters are retried within their step. The archive never fails while the store is full, and is empty whenever it
+is enabled anew. Each backup that a life restores has had a damaged pack, which `muster backup verify` must name and a
+later night must write again.
+
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
