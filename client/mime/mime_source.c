@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 
-/* The headers of a pasted mail begin within this many bytes. */
+/* The headers of a pasted mail begin within this many bytes, and have no more. */
 #define HEAD_SIZE_MAX ((size_t)256 << 10U)
 
 /* The most lines of one header that can have lost their indentation. A signature of DKIM has about ten. */
@@ -223,7 +223,7 @@ static void take_headers(struct copy *copy, GString *out)
         } else {
             append_indented(out, line);
         }
-    } while (take_blank_lines(copy) == 0 && copy->rest.size > 0 &&
+    } while (take_blank_lines(copy) == 0 && copy->rest.size > 0 && out->len < HEAD_SIZE_MAX &&
              (awaits_parameter(out) || continues_headers(*copy)));
 }
 
