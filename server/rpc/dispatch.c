@@ -38,6 +38,7 @@
 #include "protocol/rpc_frame.h"
 #include "repair/restore_pause.h"
 #include "rpc_turns.h"
+#include "search/reads.h"
 
 #define DENIED_EVERY_MS 1000U
 /* Calls wait so long for a new node's first entries, and then it says what it can. A node whose election time-out was
@@ -75,9 +76,9 @@ static struct status run_handler(struct call *call)
     return failed(status) ? status : handlers[method](call);
 }
 
-static void on_turn(void *context)
+/* Continue a call that was held, unless the node has changed meanwhile. */
+static void resume(struct call *call, call_step step)
 {
-    struct call *call = context;
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (call->daemon->phase == DAEMON_CLOSING) {
@@ -85,9 +86,14 @@ static void on_turn(void *context)
     } else if (call->connection == NULL || !daemon_leads(call->daemon)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
-        call_fail_if(call, run_handler(call));
+        call_fail_if(call, step(call));
     }
     call_release(call);
+}
+
+static void on_turn(void *context)
+{
+    resume(context, run_handler);
 }
 
 /* One barrier may release thousands of reads, from all members. An admin's do not wait behind them. */
@@ -128,6 +134,11 @@ static struct status read_then_run(struct call *call)
     return OK;
 }
 
+static void on_deferred(struct call *call)
+{
+    resume(call, read_then_run);
+}
+
 static struct status route(struct call *call)
 {
     struct status status = mixed_check_call(call);
@@ -141,7 +152,7 @@ static struct status route(struct call *call)
             return run_handler(call);
         }
         if (daemon_leads(call->daemon)) {
-            return read_then_run(call);
+            return reads_defer(call, on_deferred) ? OK : read_then_run(call);
         }
         break;
     case RPC_LEADER:

@@ -13,6 +13,13 @@
 #include "node/call.h"
 #include "node/daemon.h"
 
+/* In the call's arena. */
+struct deferred_call {
+    struct call *call;
+    void (*resume)(struct call *call);
+    struct deferred_call *next;
+};
+
 static void begin_next(struct reads *reads);
 static void line_up(struct reads *reads, struct read_job *job);
 
@@ -136,15 +143,23 @@ static struct read_job *take_next(struct reads *reads)
         job->next->other = job->other;
     }
     *best = job->next != NULL ? job->next : job->other;
+    reads->taken_count++;
     return job;
+}
+
+/* Where the first waiting read of this call's caller is, or would be. */
+static struct read_job **queue_of(struct reads *reads, const struct call *call)
+{
+    struct read_job **first = &reads->first;
+    while (*first != NULL && strcmp((*first)->call->caller.actor, call->caller.actor) != 0) {
+        first = &(*first)->other;
+    }
+    return first;
 }
 
 static void line_up(struct reads *reads, struct read_job *job)
 {
-    struct read_job **first = &reads->first;
-    while (*first != NULL && strcmp((*first)->call->caller.actor, job->call->caller.actor) != 0) {
-        first = &(*first)->other;
-    }
+    struct read_job **first = queue_of(reads, job->call);
     job->reads = reads;
     job->number = reads->count++;
     job->next = job->other = NULL;
@@ -176,6 +191,39 @@ bool reads_are_busy(const struct reads *reads)
     return free_place(reads) == READS_AT_ONCE;
 }
 
+bool reads_defer(struct call *call, void (*resume)(struct call *call))
+{
+    struct reads *reads = call->daemon->reads;
+    const struct read_job *job = *queue_of(reads, call);
+    for (size_t i = 0; i < READS_LONG_QUEUE; i++, job = job->next) {
+        if (job == NULL || job->call->row != call->row) {
+            return false;
+        }
+    }
+    struct deferred_call *deferred = arena_alloc(&call->arena, 1, sizeof *deferred);
+    *deferred = (struct deferred_call){.call = call, .resume = resume};
+    if (reads->deferred == NULL) {
+        reads->deferred = deferred;
+        reads->taken_count = 0;
+    } else {
+        reads->last_deferred->next = deferred;
+    }
+    reads->last_deferred = deferred;
+    call_hold(call);
+    return true;
+}
+
+static void resume_deferred(struct reads *reads)
+{
+    const struct deferred_call *next = reads->deferred;
+    reads->deferred = NULL;
+    while (next != NULL) {
+        const struct deferred_call deferred = *next; /* It may be freed with its call. */
+        next = deferred.next;
+        deferred.resume(deferred.call);
+    }
+}
+
 static void begin_next(struct reads *reads)
 {
     struct read_job *job = reads_are_busy(reads) ? NULL : take_next(reads);
@@ -190,6 +238,9 @@ static void begin_next(struct reads *reads)
             finish(job);
         }
         job = reads_are_busy(reads) ? NULL : take_next(reads);
+    }
+    if (reads->taken_count >= READS_LONG_QUEUE / 2) {
+        resume_deferred(reads);
     }
 }
 

@@ -24,7 +24,9 @@ struct record_query;
 struct store;
 
 #define READS_AT_ONCE 3
+#define READS_LONG_QUEUE 64 /* Waiting reads of one caller: see reads_defer(). */
 
+struct deferred_call;
 struct read_job;
 
 struct read_kind {
@@ -74,6 +76,11 @@ struct reads {
     struct read_job *first; /* That waits, of one of the callers. */
     uint64_t count;         /* That have arrived. */
     struct reads *archive;  /* For second runs. */
+
+    /* The calls of reads_defer(), oldest first, and how many reads have left the queue since the oldest came. */
+    struct deferred_call *deferred;
+    struct deferred_call *last_deferred;
+    size_t taken_count;
 };
 
 /* `size` zeroed bytes that begin with a job. It must be given to reads_begin(). */
@@ -81,6 +88,15 @@ MUST_USE void *reads_create(struct call *call, const struct read_kind *kind, siz
 
 /* Queue the job. If `prepared` is a failure, the job is freed instead. Returns `prepared`. */
 MUST_USE struct status reads_begin(struct read_job *job, struct status prepared);
+
+/*
+ * True if the call's read would wait behind READS_LONG_QUEUE reads of the same caller and method. The call is then held,
+ * and `resume` must release it. All deferred calls resume together once half as many reads have left the queue.
+ *
+ * So they share one read barrier, and are still in time for their turn. A busy node answers reads one by one, and the
+ * next requests come one by one; each would otherwise cost a round of messages to all voters.
+ */
+bool reads_defer(struct call *call, void (*resume)(struct call *call));
 
 /* Monotonic: when a read must end for this call to be answered in time. */
 uint64_t reads_end_at_ms(const struct call *call);

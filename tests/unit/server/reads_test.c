@@ -11,9 +11,11 @@
 #include "campaign/wave_groups.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "store_fixture.h"
 
 #define JOBS 8
+#define FLOOD (READS_AT_ONCE + READS_LONG_QUEUE)
 
 /* A read that goes on until it is let go. */
 struct one {
@@ -105,6 +107,42 @@ static void test_order(void **state)
         CHECK(all[i].failed == (i == 4 || i == 5));
         uv_sem_destroy(&all[i].go);
     }
+}
+
+static struct call *resumed[2];
+static size_t resumed_count;
+
+static void on_resumed(struct call *call)
+{
+    CHECK(resumed_count < 2);
+    resumed[resumed_count++] = call;
+    call_release(call);
+}
+
+static void test_calls_behind_a_long_queue_resume_together(void **state)
+{
+    (void)state;
+    static struct one flood[FLOOD];
+    struct call early = {.daemon = &node, .pending = 1, .caller.actor = "operator mallory"};
+    struct call late = early;
+    struct call of_other_method = early;
+    struct call of_vera = {.daemon = &node, .pending = 1, .caller.actor = "operator vera"};
+    of_other_method.row = &rpc_methods[RPC_RELAY_ASK];
+    for (size_t i = 0; i < FLOOD; i++) {
+        CHECK(!reads_defer(&early, on_resumed));
+        begin(&flood[i], "operator mallory");
+    }
+    CHECK(!reads_defer(&of_vera, on_resumed) && !reads_defer(&of_other_method, on_resumed));
+    CHECK(reads_defer(&early, on_resumed) && reads_defer(&late, on_resumed));
+    for (size_t i = 0; i < FLOOD; i++) {
+        CHECK_U64(resumed_count, i < READS_LONG_QUEUE / 2 ? 0 : 2);
+        let_go(&flood[i]);
+        uv_sem_destroy(&flood[i].go);
+    }
+    CHECK(resumed[0] == &early && resumed[1] == &late);
+    CHECK(early.pending == 1 && late.pending == 1);
+    arena_release(&early.arena);
+    arena_release(&late.arena);
 }
 
 /* A read that ends as its row says. */
@@ -226,7 +264,9 @@ static int tear_down(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order), cmocka_unit_test(test_endings),
-                                       cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_order),
+        cmocka_unit_test(test_calls_behind_a_long_queue_resume_together),
+        cmocka_unit_test(test_endings), cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
