@@ -5,13 +5,36 @@
  */
 #include "reads.h"
 
+#include <assert.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "node/call.h"
 #include "node/daemon.h"
+
+#define GROUP_READS_MAX 8
+#define GROUP_MS 10
+
+/* Reads of one caller that one thread runs in order. Mostly there is only one. */
+struct read_group {
+    uv_work_t work;
+    /* Only with more than one read. */
+    uv_timer_t timer;
+    struct reads *reads;
+    /* In `running`. */
+    size_t place;
+    struct read_job *jobs[GROUP_READS_MAX];
+    size_t count;
+    /* The index of the next read to claim. The thread claims a read only when the one before is done. */
+    atomic_size_t unclaimed;
+    /* The loop's own: the range of `jobs` that still belongs to the group. */
+    size_t first;
+    size_t end;
+};
 
 /* In the call's arena. */
 struct deferred_call {
@@ -83,23 +106,18 @@ static struct status check_serials(struct read_job *job)
 
 static void on_work(uv_work_t *work)
 {
-    struct read_job *job = work->data;
-    job->status = check_serials(job);
-    if (!failed(job->status)) {
-        job->status = job->kind->run(job);
+    struct read_group *group = work->data;
+    for (size_t i = 0; i < group->count; i = atomic_fetch_add(&group->unclaimed, 1)) {
+        struct read_job *job = group->jobs[i];
+        job->status = check_serials(job);
+        if (!failed(job->status)) {
+            job->status = job->kind->run(job);
+        }
     }
 }
 
-static void on_worked(uv_work_t *work, int code)
+static void finish_or_repeat(struct read_job *job)
 {
-    struct read_job *job = work->data;
-    struct reads *reads = job->reads;
-    for (size_t i = 0; i < READS_AT_ONCE; i++) {
-        reads->running[i] = reads->running[i] == job ? NULL : reads->running[i];
-    }
-    if (code != 0) {
-        job->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
-    }
     if ((failed(job->status) && !job->reach.is_needed) ||
         !archive_reach_repeat(&job->reach, job->call->daemon)) {
         finish(job);
@@ -107,6 +125,29 @@ static void on_worked(uv_work_t *work, int code)
         struct reads *waiting = job->call->daemon->reads->archive;
         line_up(waiting, job);
         begin_next(waiting);
+    }
+}
+
+static void on_timer_closed(uv_handle_t *timer)
+{
+    free(timer->data);
+}
+
+static void on_worked(uv_work_t *work, int code)
+{
+    struct read_group *group = work->data;
+    struct reads *reads = group->reads;
+    reads->running[group->place] = NULL;
+    for (size_t i = group->first; i < group->end; i++) {
+        if (code != 0) {
+            group->jobs[i]->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
+        }
+        finish_or_repeat(group->jobs[i]);
+    }
+    if (group->count > 1) {
+        uv_close((uv_handle_t *)&group->timer, on_timer_closed);
+    } else {
+        free(group);
     }
     begin_next(reads);
 }
@@ -191,14 +232,22 @@ bool reads_are_busy(const struct reads *reads)
     return free_place(reads) == READS_AT_ONCE;
 }
 
-bool reads_defer(struct call *call, void (*resume)(struct call *call))
+static bool has_long_queue(struct reads *reads, const struct call *call)
 {
-    struct reads *reads = call->daemon->reads;
     const struct read_job *job = *queue_of(reads, call);
     for (size_t i = 0; i < READS_LONG_QUEUE; i++, job = job->next) {
         if (job == NULL || job->call->row != call->row) {
             return false;
         }
+    }
+    return true;
+}
+
+bool reads_defer(struct call *call, void (*resume)(struct call *call))
+{
+    struct reads *reads = call->daemon->reads;
+    if (!has_long_queue(reads, call)) {
+        return false;
     }
     struct deferred_call *deferred = arena_alloc(&call->arena, 1, sizeof *deferred);
     *deferred = (struct deferred_call){.call = call, .resume = resume};
@@ -224,17 +273,67 @@ static void resume_deferred(struct reads *reads)
     }
 }
 
+/* Undo take_next(). */
+static void put_back(struct reads *reads, struct read_job *job)
+{
+    struct read_job **first = queue_of(reads, job->call);
+    job->next = *first;
+    job->last = *first != NULL ? (*first)->last : job;
+    job->other = *first != NULL ? (*first)->other : NULL;
+    *first = job;
+}
+
+/* The thread keeps the read that it claimed last. Those before it are done, and those after it wait again. */
+static void dissolve(uv_timer_t *timer)
+{
+    struct read_group *group = timer->data;
+    const size_t unclaimed = atomic_exchange(&group->unclaimed, group->count);
+    group->end = number_min(unclaimed, group->count);
+    group->first = group->end - 1;
+    group->reads->running[group->place] = group->jobs[group->first];
+    for (size_t i = group->count; i > group->end; i--) {
+        put_back(group->reads, group->jobs[i - 1]);
+    }
+    for (size_t i = 0; i < group->first; i++) {
+        finish_or_repeat(group->jobs[i]);
+    }
+    begin_next(group->reads);
+}
+
+static void begin_group(struct reads *reads, struct read_job *job)
+{
+    uv_loop_t *loop = job->call->daemon->loop;
+    struct read_group *group = alloc_zeroed(1, sizeof *group);
+    group->work.data = group;
+    group->reads = reads;
+    group->place = free_place(reads);
+    group->jobs[group->count++] = job;
+    if (has_long_queue(reads, job->call) && reads->first->other == NULL) {
+        while (group->count < GROUP_READS_MAX && is_awaited(reads->first->call)) {
+            group->jobs[group->count++] = take_next(reads);
+        }
+    }
+    atomic_init(&group->unclaimed, 1);
+    group->end = group->count;
+    reads->running[group->place] = job;
+    if (group->count > 1) {
+        (void)uv_timer_init(loop, &group->timer);
+        group->timer.data = group;
+        (void)uv_timer_start(&group->timer, dissolve, GROUP_MS, 0);
+    }
+    /* libuv refuses only a request without a function. */
+    const int error = uv_queue_work(loop, &group->work, on_work, on_worked);
+    assert(error == 0);
+}
+
 static void begin_next(struct reads *reads)
 {
     struct read_job *job = reads_are_busy(reads) ? NULL : take_next(reads);
     while (job != NULL) {
-        int rv = is_awaited(job->call)
-                     ? uv_queue_work(job->call->daemon->loop, &job->work, on_work, on_worked)
-                     : UV_ECANCELED;
-        if (rv == 0) {
-            reads->running[free_place(reads)] = job;
+        if (is_awaited(job->call)) {
+            begin_group(reads, job);
         } else {
-            job->status = fail(STATUS_TIMEOUT, "read the state: %s", uv_strerror(rv));
+            job->status = fail(STATUS_TIMEOUT, "read the state: %s", uv_strerror(UV_ECANCELED));
             finish(job);
         }
         job = reads_are_busy(reads) ? NULL : take_next(reads);
@@ -268,7 +367,6 @@ void *reads_create(struct call *call, const struct read_kind *kind, size_t size)
     job->arena = &job->own_arena;
     job->reach.may_wait = kind->asks_archive;
     job->kind = kind;
-    job->work.data = job;
     return job;
 }
 

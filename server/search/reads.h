@@ -3,6 +3,9 @@
  * flushed, READS_AT_ONCE at a time, so that threads are left for what the cluster itself needs; the others wait. A
  * caller who has one running lets those go first who have none.
  *
+ * Waking a thread is a large part of what a short read costs. So if only one caller waits, and his queue is long, a thread takes
+ * a group of his reads. A group that is not done within 10 ms is dissolved, so that a slow read holds up no other.
+ *
  * A read that finds that it needs the archive is run a second time, with threads and a queue of its own. So an archive
  * that hangs holds up no read that the cluster can answer.
  *
@@ -24,7 +27,7 @@ struct record_query;
 struct store;
 
 #define READS_AT_ONCE 3
-#define READS_LONG_QUEUE 64 /* Waiting reads of one caller: see reads_defer(). */
+#define READS_LONG_QUEUE 64 /* Waiting reads of one caller and method. */
 
 struct deferred_call;
 struct read_job;
@@ -58,7 +61,6 @@ struct read_job {
     /* Its own. */
     const struct read_kind *kind;
     struct arena own_arena;
-    uv_work_t work;
     /* The pass under way may change any answer. For later passes, search_plan_note_gaps() decides. */
     bool has_outdated_results;
     /* When it began, older records were still to get the keys of their links. No later level changes those. */

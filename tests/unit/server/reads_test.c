@@ -6,6 +6,7 @@
  */
 #include "reads.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 #include "campaign/wave_groups.h"
@@ -22,7 +23,7 @@ struct one {
     struct call call;
     struct read_job *job;
     uv_sem_t go;
-    bool began;
+    atomic_uint began;
     bool done;
     bool failed;
 };
@@ -36,7 +37,7 @@ static struct one all[JOBS];
 static struct status run(struct read_job *job)
 {
     struct one *one = job->call->state;
-    one->began = true;
+    one->began++;
     uv_sem_wait(&one->go);
     return OK;
 }
@@ -143,6 +144,66 @@ static void test_calls_behind_a_long_queue_resume_together(void **state)
     CHECK(early.pending == 1 && late.pending == 1);
     arena_release(&early.arena);
     arena_release(&late.arena);
+}
+
+/* The first free thread takes a group, whose second read is slow. */
+static void test_a_slow_read_holds_up_no_other_of_its_group(void **state)
+{
+    (void)state;
+    static struct one flood[2 * FLOOD];
+    const size_t count = sizeof flood / sizeof flood[0];
+    struct one *slow = &flood[READS_AT_ONCE + 1];
+    struct one *abandoned = &flood[count / 3];
+    for (size_t i = 0; i < count; i++) {
+        begin(&flood[i], "operator mallory");
+    }
+    abandoned->call.connection = NULL;
+    const uint64_t taken_before = reads.taken_count;
+    uv_sem_post(&flood[READS_AT_ONCE].go);
+    let_go(&flood[0]);
+    CHECK(reads.taken_count > taken_before + 2);
+    for (size_t i = 1; i < count; i++) {
+        if (&flood[i] != slow) {
+            uv_sem_post(&flood[i].go);
+        }
+    }
+    for (size_t i = 1; i < count; i++) {
+        while (&flood[i] != slow && !flood[i].done) {
+            CHECK(uv_run(&loop, UV_RUN_ONCE) >= 0);
+        }
+    }
+    CHECK(is_running(slow) && reads.first == NULL);
+    let_go(slow);
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    for (size_t i = 0; i < count; i++) {
+        CHECK_U64(flood[i].began, &flood[i] == abandoned ? 0 : 1);
+        CHECK_U64(flood[i].call.pending, 1);
+        uv_sem_destroy(&flood[i].go);
+    }
+}
+
+/* Otherwise Vera would wait for a whole group. */
+static void test_no_group_while_another_caller_waits(void **state)
+{
+    (void)state;
+    static struct one flood[2 * FLOOD];
+    const size_t count = sizeof flood / sizeof flood[0];
+    for (size_t i = 0; i < count; i++) {
+        begin(&flood[i], i + 2 < count ? "operator mallory" : "operator vera");
+    }
+    const uint64_t taken_before = reads.taken_count;
+    let_go(&flood[0]);
+    let_go(&flood[1]);
+    CHECK(is_running(&flood[count - 2]) && is_running(&flood[READS_AT_ONCE]));
+    CHECK_U64(reads.taken_count, taken_before + 2);
+    for (size_t i = 2; i < count; i++) {
+        uv_sem_post(&flood[i].go);
+    }
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    for (size_t i = 0; i < count; i++) {
+        CHECK(flood[i].done && flood[i].began == 1);
+        uv_sem_destroy(&flood[i].go);
+    }
 }
 
 /* A read that ends as its row says. */
@@ -267,6 +328,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_order),
         cmocka_unit_test(test_calls_behind_a_long_queue_resume_together),
-        cmocka_unit_test(test_endings), cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
+        cmocka_unit_test(test_a_slow_read_holds_up_no_other_of_its_group),
+        cmocka_unit_test(test_no_group_while_another_caller_waits),
+        cmocka_unit_test(test_endings),
+        cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
