@@ -44,6 +44,12 @@ def load(argv):
     return json.loads(done.stdout)
 
 
+def processor_us(figures, before, after, count):
+    """Microseconds for each of `count` operations: of all three nodes, and of the client, which shares their cores."""
+    seconds = {"nodes_us": sum(after["cpu_s"]) - sum(before["cpu_s"]), "client_us": figures["load_cpu_s"]}
+    return {name: value * 1e6 / max(count, 1) for name, value in seconds.items()}
+
+
 def fsync_cost(directory, seconds):
     return load([BUILD / "tests/benchmarks/fsync_bench", directory, seconds])
 
@@ -82,6 +88,7 @@ class Sides:
         after = cluster.counters()
         figures["server_cpu_s"] = sum(after["cpu_s"]) - sum(before["cpu_s"])
         records = figures["records_per_s"] * sum(self.timing.values())  # Warm-up included.
+        figures |= processor_us(figures, before, after, records)
         for what in ("written", "disk"):
             grown = [b - a for a, b in zip(before[what], after[what])]
             figures[f"{what}_per_record"] = statistics.mean(grown) / max(records, 1)

@@ -11,7 +11,7 @@ import pathlib
 import shutil
 import tempfile
 
-from bench_common import BUILD, OUT, Sides, load, say, spread, table
+from bench_common import BUILD, OUT, Sides, load, processor_us, say, spread, table
 
 CASES = [(1, "leader"), (32, "leader"), (256, "leader"), (32, "follower")]  # Readers, where.
 SEED_RUN = 400  # A run of its own: its first record is what is read.
@@ -49,9 +49,13 @@ def one_round(number, arguments, results):
         for readers, where in CASES:
             order = ["muster", "etcd"] if number % 2 == 0 else ["etcd", "muster"]
             for side in order:
+                cluster = getattr(sides, side)
+                before = cluster.counters()
                 figures = load([*program(side, True), *endpoint(sides, side, where),
                                 f"--writers={readers}", f"--warm={arguments.warm}",
                                 f"--seconds={arguments.seconds}", f"--run={SEED_RUN}"])
+                reads = figures["requests_per_s"] * (arguments.warm + arguments.seconds)
+                figures |= processor_us(figures, before, cluster.counters(), reads)
                 results.append({"round": number, "side": side, "readers": readers, "where": where,
                                 **figures})
                 say(f"round {number + 1}: {side:6} {readers:3} readers at the {where:8}: "
@@ -66,15 +70,19 @@ def report(results):
     def pick(side, case, what):
         return [row[what] for row in results
                 if row["side"] == side and (row["readers"], row["where"]) == case]
-    rows = []
+    rows, processor = [], []
     for case in CASES:
         muster, etcd = (pick(side, case, "requests_per_s") for side in ("muster", "etcd"))
         ratios = [a / b for a, b in zip(muster, etcd)]
         rows.append([str(case[0]), case[1], spread(muster), spread(etcd), spread(ratios, "{:.2f}"),
                      *(spread(pick(side, case, "p99_ms"), "{:.2f}") for side in ("muster", "etcd"))])
+        processor.append([str(case[0]), case[1], *(spread(pick(side, case, what)) for side in ("muster", "etcd")
+                                                   for what in ("nodes_us", "client_us"))])
     print("\nLinearizable reads/s: median (least-most) of the rounds\n")
     print(table(["readers", "asked at", "muster", "etcd", "muster / etcd", "muster p99 ms",
                  "etcd p99 ms"], rows))
+    print("\nProcessor time per read, microseconds\n")
+    print(table(["readers", "asked at", "muster nodes", "muster client", "etcd nodes", "etcd client"], processor))
 
 
 def run(arguments):

@@ -51,7 +51,7 @@ def pick(results, side, case, what):
 
 
 def write_tables(results, cases):
-    rates, latencies, costs = [], [], []
+    rates, latencies, processor, costs = [], [], [], []
     for case in cases:
         muster, etcd = (pick(results, side, case, "records_per_s") for side in ("muster", "etcd"))
         ratios = [a / b for a, b in zip(muster, etcd)]
@@ -59,6 +59,8 @@ def write_tables(results, cases):
         rates.append([*name, spread(muster), spread(etcd), spread(ratios, "{:.2f}")])
         latencies.append([*name, *(spread(pick(results, side, case, what), "{:.2f}")
                                    for side in ("muster", "etcd") for what in ("p50_ms", "p99_ms"))])
+        processor.append([*name, *(spread(pick(results, side, case, what))
+                                   for side in ("muster", "etcd") for what in ("nodes_us", "client_us"))])
         costs.append([*name, *(spread(pick(results, side, case, what))
                                for side in ("muster", "etcd")
                                for what in ("written_per_record", "disk_per_record"))])
@@ -67,6 +69,9 @@ def write_tables(results, cases):
     print("\nLatency of a write, ms\n")
     print(table(["writers", "records a write", "muster p50", "muster p99", "etcd p50", "etcd p99"],
                 latencies))
+    print("\nProcessor time per record, microseconds\n")
+    print(table(["writers", "records a write", "muster nodes", "muster client", "etcd nodes", "etcd client"],
+                processor))
     print("\nBytes per record on each node: written to the disk, and allocated on it\n")
     print(table(["writers", "records a write", "muster written", "muster allocated",
                  "etcd written", "etcd allocated"], costs))
