@@ -6,21 +6,24 @@
  */
 #include "reads.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 #include "campaign/wave_groups.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/methods.h"
 #include "store_fixture.h"
 
 #define JOBS 8
+#define FLOOD (READS_AT_ONCE + READS_LONG_QUEUE)
 
 /* A read that goes on until it is let go. */
 struct one {
     struct call call;
     struct read_job *job;
     uv_sem_t go;
-    bool began;
+    atomic_uint began;
     bool done;
     bool failed;
 };
@@ -34,7 +37,7 @@ static struct one all[JOBS];
 static struct status run(struct read_job *job)
 {
     struct one *one = job->call->state;
-    one->began = true;
+    one->began++;
     uv_sem_wait(&one->go);
     return OK;
 }
@@ -104,6 +107,102 @@ static void test_order(void **state)
         CHECK_U64(all[i].call.pending, 1);
         CHECK(all[i].failed == (i == 4 || i == 5));
         uv_sem_destroy(&all[i].go);
+    }
+}
+
+static struct call *resumed[2];
+static size_t resumed_count;
+
+static void on_resumed(struct call *call)
+{
+    CHECK(resumed_count < 2);
+    resumed[resumed_count++] = call;
+    call_release(call);
+}
+
+static void test_calls_behind_a_long_queue_resume_together(void **state)
+{
+    (void)state;
+    static struct one flood[FLOOD];
+    struct call early = {.daemon = &node, .pending = 1, .caller.actor = "operator mallory"};
+    struct call late = early;
+    struct call of_other_method = early;
+    struct call of_vera = {.daemon = &node, .pending = 1, .caller.actor = "operator vera"};
+    of_other_method.row = &rpc_methods[RPC_RELAY_ASK];
+    for (size_t i = 0; i < FLOOD; i++) {
+        CHECK(!reads_defer(&early, on_resumed));
+        begin(&flood[i], "operator mallory");
+    }
+    CHECK(!reads_defer(&of_vera, on_resumed) && !reads_defer(&of_other_method, on_resumed));
+    CHECK(reads_defer(&early, on_resumed) && reads_defer(&late, on_resumed));
+    for (size_t i = 0; i < FLOOD; i++) {
+        CHECK_U64(resumed_count, i < READS_LONG_QUEUE / 2 ? 0 : 2);
+        let_go(&flood[i]);
+        uv_sem_destroy(&flood[i].go);
+    }
+    CHECK(resumed[0] == &early && resumed[1] == &late);
+    CHECK(early.pending == 1 && late.pending == 1);
+    arena_release(&early.arena);
+    arena_release(&late.arena);
+}
+
+/* The first free thread takes a group, whose second read is slow. */
+static void test_a_slow_read_holds_up_no_other_of_its_group(void **state)
+{
+    (void)state;
+    static struct one flood[2 * FLOOD];
+    const size_t count = sizeof flood / sizeof flood[0];
+    struct one *slow = &flood[READS_AT_ONCE + 1];
+    struct one *abandoned = &flood[count / 3];
+    for (size_t i = 0; i < count; i++) {
+        begin(&flood[i], "operator mallory");
+    }
+    abandoned->call.connection = NULL;
+    const uint64_t taken_before = reads.taken_count;
+    uv_sem_post(&flood[READS_AT_ONCE].go);
+    let_go(&flood[0]);
+    CHECK(reads.taken_count > taken_before + 2);
+    for (size_t i = 1; i < count; i++) {
+        if (&flood[i] != slow) {
+            uv_sem_post(&flood[i].go);
+        }
+    }
+    for (size_t i = 1; i < count; i++) {
+        while (&flood[i] != slow && !flood[i].done) {
+            CHECK(uv_run(&loop, UV_RUN_ONCE) >= 0);
+        }
+    }
+    CHECK(is_running(slow) && reads.first == NULL);
+    let_go(slow);
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    for (size_t i = 0; i < count; i++) {
+        CHECK_U64(flood[i].began, &flood[i] == abandoned ? 0 : 1);
+        CHECK_U64(flood[i].call.pending, 1);
+        uv_sem_destroy(&flood[i].go);
+    }
+}
+
+/* Otherwise Vera would wait for a whole group. */
+static void test_no_group_while_another_caller_waits(void **state)
+{
+    (void)state;
+    static struct one flood[2 * FLOOD];
+    const size_t count = sizeof flood / sizeof flood[0];
+    for (size_t i = 0; i < count; i++) {
+        begin(&flood[i], i + 2 < count ? "operator mallory" : "operator vera");
+    }
+    const uint64_t taken_before = reads.taken_count;
+    let_go(&flood[0]);
+    let_go(&flood[1]);
+    CHECK(is_running(&flood[count - 2]) && is_running(&flood[READS_AT_ONCE]));
+    CHECK_U64(reads.taken_count, taken_before + 2);
+    for (size_t i = 2; i < count; i++) {
+        uv_sem_post(&flood[i].go);
+    }
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    for (size_t i = 0; i < count; i++) {
+        CHECK(flood[i].done && flood[i].began == 1);
+        uv_sem_destroy(&flood[i].go);
     }
 }
 
@@ -226,7 +325,12 @@ static int tear_down(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order), cmocka_unit_test(test_endings),
-                                       cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_order),
+        cmocka_unit_test(test_calls_behind_a_long_queue_resume_together),
+        cmocka_unit_test(test_a_slow_read_holds_up_no_other_of_its_group),
+        cmocka_unit_test(test_no_group_while_another_caller_waits),
+        cmocka_unit_test(test_endings),
+        cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
