@@ -3,8 +3,8 @@
  * flushed, READS_AT_ONCE at a time, so that threads are left for what the cluster itself needs; the others wait. A
  * caller who has one running lets those go first who have none.
  *
- * Waking a thread is a large part of what a short read costs. So if only one caller waits, and his queue is long, a thread takes
- * a group of his reads. A group that is not done within 10 ms is dissolved, so that a slow read holds up no other.
+ * Waking a thread is a large part of what a short read costs. So if only one caller waits, with a long queue, a thread
+ * takes a group of those reads. A group that is not done within 10 ms is dissolved, so that a slow read holds up no other.
  *
  * A read that finds that it needs the archive is run a second time, with threads and a queue of its own. So an archive
  * that hangs holds up no read that the cluster can answer.
