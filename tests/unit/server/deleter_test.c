@@ -84,10 +84,10 @@ static void keep_up(void)
     } while (proposed_count > 0);
 }
 
-static void begin(struct config config)
+static void begin_at_level(struct config config, uint64_t level)
 {
     struct command init = cluster_init_command();
-    init.body.cluster_init.member.level = STORE_LEVEL;
+    init.body.cluster_init.member.level = level;
     fixture_open(&fixture);
     fixture.options.map_reserve = (size_t)4 << 20U;
     fixture.at_ms = START_MS;
@@ -101,6 +101,11 @@ static void begin(struct config config)
     APPLY(INDEX_CONVERT, .index_convert = {.seed = 7, .steps = 1});
     APPLY(INDEX_REKEY, .index_rekey = {.steps = 1});
     keep_up();
+}
+
+static void begin(struct config config)
+{
+    begin_at_level(config, STORE_LEVEL);
 }
 
 static void end(void)
@@ -682,10 +687,11 @@ static void test_fallen_limit_shows_overdue_records(void **state)
     end();
 }
 
+/* From PRECONDITION_LEVEL on, the confirmation overtakes such limits instead (precondition_test.c). */
 static void test_limits_wait_for_a_confirmation_under_way(void **state)
 {
     (void)state;
-    begin((struct config){0});
+    begin_at_level((struct config){0}, PRECONDITION_LEVEL - 1);
     add_mail(2000, START_MS - 20 * DAY_MS);
     node.config.records_max = 1000;
     begin_term();
