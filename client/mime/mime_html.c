@@ -252,6 +252,17 @@ static const char *after_mark(const char *at, const char *mark)
     return found != NULL ? found + strlen(mark) : at + strlen(at);
 }
 
+/* `at` is at the ">" of the opening tag. Returns the end of the script, in which a "<" begins no tag. */
+static const char *read_script(struct writer *writer, const char *at)
+{
+    const char *end = at[-1] != '/' ? strcasestr(at, "</script") : at;
+    end = end != NULL ? end : at + strlen(at);
+    /* Receipts carry their data in such an element, and a browser does not run it. */
+    writer->has_script |= !is_named(writer->type, "application/ld+json");
+    put_script(writer, at, end);
+    return end;
+}
+
 /* `at` is after the "<". Returns the end of the tag, or of an element that shows nothing. */
 static const char *read_tag(struct writer *writer, const char *at)
 {
@@ -272,13 +283,7 @@ static const char *read_tag(struct writer *writer, const char *at)
     } else if (!closes && is_named(name, "style")) {
         return after_mark(at, "</style");
     } else if (!closes && is_named(name, "script")) {
-        /* A "<" in a script begins no tag. */
-        const char *end = at[-1] != '/' ? strcasestr(at, "</script") : at;
-        end = end != NULL ? end : at + strlen(at);
-        /* Receipts carry their data in such an element, and a browser does not run it. */
-        writer->has_script |= !is_named(writer->type, "application/ld+json");
-        put_script(writer, at, end);
-        return end;
+        return read_script(writer, at);
     }
     if (is_named(name, "pre")) {
         writer->keeps_lines = !closes;

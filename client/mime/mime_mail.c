@@ -360,24 +360,31 @@ static bool is_calendar(GMimeObject *part)
            slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), ".ics");
 }
 
+/* The text of a page. It frees `html`, and the caller frees the result. */
+static char *replace_page(struct body *body, GMimeObject *part, char *html, bool is_file)
+{
+    struct buffer plain = {0};
+    bool has_script;
+    if (!mime_html_text(html, &plain, &has_script)) {
+        body->walk->reading.status = fail(STATUS_NO_MEMORY, "read the mail");
+    }
+    /* A browser runs the script of an attached page. No mail program runs that of a body. */
+    if (has_script && is_file) {
+        add_unread_part(body, part, "script");
+    }
+    char *text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
+    buffer_release(&plain);
+    g_free(html);
+    return text;
+}
+
 static void read_text(struct body *body, GMimeObject *part, struct slice content, bool is_file)
 {
     struct mime_reading *reading = &body->walk->reading;
     const char *delsp = g_mime_object_get_content_type_parameter(part, "delsp");
     char *text = decode_text(body, part, content);
     if (is_page(part)) {
-        struct buffer plain = {0};
-        bool has_script;
-        if (!mime_html_text(text, &plain, &has_script)) {
-            reading->status = fail(STATUS_NO_MEMORY, "read the mail");
-        }
-        /* A browser runs the script of an attached page. No mail program runs that of a body. */
-        if (has_script && is_file) {
-            add_unread_part(body, part, "script");
-        }
-        g_free(text);
-        text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
-        buffer_release(&plain);
+        text = replace_page(body, part, text, is_file);
     } else if (is_shortcut(part)) {
         /* Only the target counts, and not the icon. A target on a file server is no link. */
         text = replace_all(text, "(?im)^(?!\\h*URL\\h*=).*$", "");

@@ -399,7 +399,7 @@ struct unread {
     struct buffer names;
     size_t count;
     bool has_mbox;
-    /* The first attached page that has a script. */
+    /* The last attached page that has a script. */
     struct slice script_name;
 };
 
@@ -410,9 +410,7 @@ static void add_unread(struct unread *unread, const struct rpc_reported_mail *ma
         if (slice_equal(parts[i].format, slice_of("mbox"))) {
             unread->has_mbox = true;
         } else if (slice_equal(parts[i].format, slice_of("script"))) {
-            if (unread->script_name.size == 0) {
-                unread->script_name = slice_cut(parts[i].name, NAME_SIZE_MAX);
-            }
+            unread->script_name = slice_cut(parts[i].name, NAME_SIZE_MAX);
         } else if (unread->count < TRIAGE_UNREAD_MAX) {
             buffer_print(&unread->names, "%s%.*s", unread->count > 0 ? ", " : "",
                          SLICE_ARG(slice_cut(parts[i].name, NAME_SIZE_MAX)));

@@ -206,13 +206,18 @@ static void check_reading_after_stall(void)
 /* False if a new leader had nothing to propose. */
 static bool step_chore(enum upkeep_kind kind)
 {
-    struct daemon daemon = {.store = fixture.store,
+    uv_loop_t loop;
+    CHECK(uv_loop_init(&loop) == 0);
+    struct daemon daemon = {.loop = &loop,
+                            .store = fixture.store,
                             .phase = DAEMON_RUNNING,
                             .event = {.role = CONSENSUS_LEADER, .ready = true}};
     struct upkeep upkeep;
     proposed = 0;
     upkeep_init(&upkeep, &(struct chore_runner){.daemon = &daemon});
     chore_step(&upkeep.chores[kind], 1);
+    (void)uv_run(&loop, UV_RUN_DEFAULT); /* The compressor works on a thread. */
+    CHECK(uv_loop_close(&loop) == 0);
     return proposed > 0;
 }
 
