@@ -25,7 +25,8 @@ def cluster(own_mounts: None, module_world: World) -> Cluster:
     settings["join_timeout_s"] = min(settings["join_timeout_s"], STORE_MIB // 2)
     made.form()
     leader = made.leader()
-    Filler().until(leader, lambda: leader.status()["store_used"] > STORE_MIB * MIB)
+    # The store shrinks a little when the last records have been compressed.
+    Filler().until(leader, lambda: leader.status()["store_used"] > (STORE_MIB + 4) * MIB)
     return made
 
 
