@@ -247,7 +247,10 @@ def test_packs_are_read_in_turns_whatever_the_clock_says(site: Site) -> None:
         site.copy()
         read.append(site.read_packs())
     check_equal("what seven copies read", set().union(*read), packs)
-    check(all(0 < len(one) <= 5 for one in read), f"the turns are {read}")
+    sizes = {pack.name: pack.stat().st_size for pack in site.there.packs()}
+    for turn in (sorted(sizes[name] for name in one) for one in read):
+        # A turn ends with the pack that takes it to a seventh of all bytes.
+        check(7 * sum(turn[:-1]) < sum(sizes.values()) <= 7 * sum(turn), f"a turn has read {turn} of {sizes}")
     for day in (7, 400, 8):
         site.set_day(day)
         site.copy()
