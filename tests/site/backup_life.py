@@ -5,10 +5,10 @@ It runs the programs in $MUSTER_BUILD, OpenSSH and rsync, and needs root for its
 can happen, and backup_rules.py what must hold. A failure prints the steps, and the command that plays them again.
 
 Each day brings mail, deletes what has expired, saves a night with --keep, copies it by SFTP, and mirrors the folder
-with rsync, which is killed in the middle and then runs again. A model knows which messages and recovery keys the cluster
-had at each save, and which files the life has damaged. A second node restores every new night that `muster backup
-verify` accepts, and must find exactly the model's messages. On a day without a new night, and on the last day, it
-restores an older night, a copy or a night of the mirror.
+with rsync, which is killed in the middle and then runs again. A model knows which messages and recovery keys the
+cluster had at each save, and which files the life has damaged. A second node restores every new night that `muster
+backup verify` accepts, and must find exactly the model's messages. On a day without a new night, and on the last day,
+it restores an older night, a copy or a night of the mirror.
 
 The names of packs and the cuts between pieces are random, so a flipped bit may hit another piece the next time.
 
