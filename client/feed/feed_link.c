@@ -27,7 +27,7 @@ static void end_flight(struct feed_flight *flight, struct status status)
     }
 }
 
-/* No answer will come any more, for this reason. */
+/* Close the connection. `status` says why the batches under way will get no answer. */
 static void disconnect(struct feed_link *link, struct status status)
 {
     for (size_t i = 0; i < link->flight_count; i++) {

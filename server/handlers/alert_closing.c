@@ -15,7 +15,7 @@
 #include "store/alerts.h"
 #include "store/command.h"
 
-/* For all the alerts of one containment. */
+/* The time for reading all the alerts of one containment. */
 #define FINDING_MS 2000
 
 struct closing {

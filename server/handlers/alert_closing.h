@@ -32,7 +32,7 @@ struct contained_message {
 struct contained_mail {
     struct contained_message *messages;
     size_t count;
-    /* Of the whole campaign, as in struct rpc_wave. */
+    /* How many messages the whole campaign has, as in struct rpc_wave. */
     uint64_t message_count;
     /* The result of wave_case_list_chosen(). */
     struct codec_list chosen;

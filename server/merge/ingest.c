@@ -97,7 +97,7 @@ static void unlink_batch(struct ingest *ingest)
     }
 }
 
-/* Of the rest of the round. */
+/* How many of the round's remaining records only add to a stored message. */
 static size_t count_additions(const struct ingest *ingest, enum ingest_state state)
 {
     const size_t count =
@@ -105,7 +105,7 @@ static size_t count_additions(const struct ingest *ingest, enum ingest_state sta
     return count > ingest->round_applied ? count - ingest->round_applied : 0;
 }
 
-/* Of the rest of the round; NULL if it has none. The level may have risen since they were made. */
+/* The drafts of the round's remaining records. NULL if there are none, or if they were made for another level. */
 static struct record_put *find_drafts(const struct ingest *ingest, enum ingest_state state)
 {
     const struct record_drafts *drafts = ingest->request.drafts;
