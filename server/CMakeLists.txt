@@ -257,6 +257,7 @@ add_room(server
         reports/search_notes.c
         reports/search_offers.c
         reports/search_similar.c
+        reports/search_stopped.c
         reports/search_tls.c
         reports/search_unfilled.c
         reports/search_unkeyed.c

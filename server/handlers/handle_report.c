@@ -62,9 +62,11 @@ static struct status run_job(struct read_job *read)
     job->view = job->blank;
     job->run(job);
     const bool is_affected = read->call->row == &rpc_methods[RPC_REPORT_AFFECTED];
+    const bool is_flow = read->call->row == &rpc_methods[RPC_REPORT_FLOW];
     search_notes_add_to_report(&job->report, (struct search_answer){.plan = &job->plan,
                                                                     .ranked = job->ranking.key,
                                                                     .is_empty = job->is_empty,
+                                                                    .counts_by_class = is_flow,
                                                                     .follows_links = is_affected,
                                                                     .freshness = job->freshness});
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {

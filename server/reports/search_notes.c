@@ -25,6 +25,7 @@
 #include "search_refused.h"
 #include "search_reply_to.h"
 #include "search_select.h"
+#include "search_stopped.h"
 #include "search_tls.h"
 #include "search_unfilled.h"
 #include "search_unkeyed.h"
@@ -288,6 +289,7 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     search_hand_over_note_unlinked,
     search_hand_over_note_released,
     search_earlier_note,
+    search_stopped_note,
 };
 
 struct status search_notes_add_within(const struct search_answer *answer, uint64_t budget_ms)

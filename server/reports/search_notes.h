@@ -18,6 +18,8 @@ struct search_answer {
     const struct key_row *ranked;
     /* The plan is known to find nothing. */
     bool is_empty;
+    /* The answer has a count for each class. */
+    bool counts_by_class;
     /* The answer has all requests that belong to the plan's links (link_requests.h). */
     bool follows_links;
     /* The plan becomes a watch, so the notes are also about mail that is still to come. */

@@ -5,14 +5,18 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import time
 
-from testenv.cluster import Node
+import pytest
+
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.dovecot import logged
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, START_S, lines, request
+from testenv.releases import release_build
 from testenv.wait import check, check_equal, wait_for
 
 WEEK = ("--since", "7d")
 RELEASED = 'MID {mid} released from quarantine "Policy" (manual) t=5\n' + DELIVERED
+DROPPED = "Message aborted MID {mid} Dropped by content filter 'Exe' in the inbound table"
 IN_SPAM = "ISQ: Tagging MID {mid} for quarantine\nISQ: Quarantined MID {mid}"
 
 
@@ -50,9 +54,8 @@ def generated(mid: int, why: str, sender: str, to: str, end: str) -> str:
 
 
 def test_stopped_mail(node: Node, feed: Feed) -> None:
-    dropped = "Message aborted MID {mid} Dropped by content filter 'Exe' in the inbound table"
-    ends = (DELIVERED, dropped, HELD, f"{HELD}\n{RELEASED}", "MID {mid} rejected by DMARC policy",
-            "MID {mid} using engine: CASE spam positive\n" + dropped)
+    ends = (DELIVERED, DROPPED, HELD, f"{HELD}\n{RELEASED}", "MID {mid} rejected by DMARC policy",
+            "MID {mid} using engine: CASE spam positive\n" + DROPPED)
     feed.mail("MX1", "".join(lines(mid, "ann", end) for mid, end in enumerate(ends, 1)) + turned_away(7, "RAT"))
     check_equal("the rows", classes(node, "class:mail"),
                 {1: "clean", 2: "stopped", 3: "stopped", 4: "clean", 5: "stopped", 6: "spam", 7: "refused"})
@@ -62,6 +65,38 @@ def test_stopped_mail(node: Node, feed: Feed) -> None:
     head, *rows = map(str.split, node.muster("report", "flow", *WEEK).splitlines())
     (busy,) = [row[-7:] for row in rows if row[-1:] == ["3"]]
     check_equal("the table", (head[-1], busy), ("STOPPED", ["2", "0", "1", "1", "0", "0", "3"]))
+
+
+@pytest.mark.previous_release
+def test_stopped_mail_during_an_upgrade(world: World) -> None:
+    """Only an answer that takes stopped mail for clean has the note, and only until the records have their new keys."""
+    current, world.build = world.build, release_build("0.7.0")
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.nodes[0]
+    Feed(node).mail("MX1", lines(1, "ann", DELIVERED) + lines(2, "ann", f"{HELD}\n{RELEASED}")
+                    + lines(3, "bob", DROPPED) + lines(4, "eva", HELD))
+    world.build = current
+
+    def restart(hold_level: int) -> None:
+        node.stop()
+        node.binary, node.settings["hold_level"] = world.program("musterd"), hold_level
+        node.start()
+        cluster.leader()
+
+    def noted() -> set[str]:
+        questions = ("report flow", "report flow to:ann", "report flow to:bob", "report flow to:eva",
+                     "records search class:clean", "records search not class:clean", "records search to:bob",
+                     "records search class:clean to:ann", "report top recipient class:clean", "report top recipient")
+        return {one for one in questions if "stopped_counts_as_clean" in codes(ask(node, *one.split()))}
+
+    restart(1)
+    check_equal("while the level is held", noted(),
+                {"report flow", "report flow to:bob", "report flow to:eva", "records search class:clean",
+                 "records search not class:clean", "report top recipient class:clean"})
+    restart(0)
+    wait_for("stopped mail has its class", lambda: flow(node) == {"clean": 2, "refused": 2, "stopped": 2}, 60, PASSING)
+    check_equal("afterwards", noted(), set())
 
 
 def test_reasons(node: Node, feed: Feed) -> None:
