@@ -53,9 +53,6 @@
 /* Greylisting has ended by then. */
 #define DEFERRAL_ALARM_MS UINT64_C(3600000)
 
-/* Older settings get no test mail, so that an upgrade or a reboot sends none. */
-#define SETTINGS_NEW_MS UINT64_C(600000)
-
 struct state {
     struct codec_list channels; /* struct notices, by enum notice_channel */
 };
@@ -527,7 +524,7 @@ static bool has_untried_settings(const struct notifier *notifier, const struct n
         notifier->has_restarted
             ? notice_settings_written_ms(cli_text(notifier->cli, "--test-if-new"))
             : 0;
-    return written_ms > mail->sent_ms && written_ms + SETTINGS_NEW_MS > now_ms;
+    return written_ms > mail->sent_ms && written_ms + NOTICE_SETTINGS_NEW_MS > now_ms;
 }
 
 static struct status report(struct notifier *notifier, enum notice_channel channel,

@@ -28,6 +28,9 @@ enum notice_channel {
 /* The topic of the mail that tries new settings. */
 #define NOTICE_TEST_TOPIC "settings-test"
 
+/* Older settings get no test mail, so that an upgrade or a reboot sends none. */
+#define NOTICE_SETTINGS_NEW_MS UINT64_C(600000)
+
 /* When a file with settings was last written; 0 if `path` is NULL or names no file. */
 uint64_t notice_settings_written_ms(const char *path);
 

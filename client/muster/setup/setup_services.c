@@ -279,20 +279,29 @@ static struct rpc_channel ask_for_mail(struct cli *cli)
     return (struct rpc_channel){0};
 }
 
-/* The service sends the test when it finds new settings, so a failure also stays in `muster status`. */
-static void await_test_mail(struct setup *setup)
+/* Whether the notifier has ended no look since the settings were written. */
+static bool is_unanswered(const struct rpc_channel *mail, uint64_t written_ms)
+{
+    return mail->sent_at_ms < written_ms && mail->settled_at_ms < written_ms;
+}
+
+/* The service sends the test when it finds new settings, so a failure also stays in `muster status`. A second run of
+ * setup sends none, but reports the test that has failed or is still under way. */
+static void await_test_mail(struct setup *setup, bool is_first_run)
 {
     const uint64_t written_ms = notice_settings_written_ms(NOTICES_PATH);
     const uint64_t deadline_ms = clock_monotonic_ms() + MAIL_PATIENCE_MS;
-    struct rpc_channel mail = {0};
-    while (mail.sent_at_ms < written_ms && mail.settled_at_ms < written_ms &&
-           clock_monotonic_ms() < deadline_ms) {
+    const bool is_due = written_ms + NOTICE_SETTINGS_NEW_MS > clock_now_ms();
+    struct rpc_channel mail = ask_for_mail(setup->cli);
+    while (is_due && is_unanswered(&mail, written_ms) && clock_monotonic_ms() < deadline_ms) {
         cmd_pause(LOOK_MS);
         mail = ask_for_mail(setup->cli);
     }
+    const bool is_open =
+        is_first_run ? mail.sent_at_ms < written_ms : is_due && is_unanswered(&mail, written_ms);
     if (mail.reason.size > 0) {
         setup->mail_failure = output_safe(&setup->cli->arena, mail.reason);
-    } else if (mail.sent_at_ms < written_ms) {
+    } else if (is_open) {
         setup->mail_failure = "no answer yet; see `journalctl -u " SETUP_NOTICES_UNIT "`";
     }
 }
@@ -315,15 +324,18 @@ int setup_notices(struct setup *setup)
     const bool is_new =
         unit.text != NULL && compare_file(setup, unit.name, unit.path, unit.text).is_outdated;
     exit_code = setup_unit_provide(setup, &unit);
-    /* A second run must not pass over the test that failed in the first. */
-    const struct slice reason =
-        unit.text != NULL && !is_new ? ask_for_mail(setup->cli).reason : (struct slice){0};
-    setup->mail_failure = reason.size > 0 ? output_safe(&setup->cli->arena, reason) : NULL;
-    if (exit_code == 0 && is_new &&
-        setup_will(setup, "send a test mail to %.*s", SLICE_ARG(wanted.notify))) {
-        await_test_mail(setup);
+    setup->mail_failure = NULL;
+    if (exit_code != 0 || unit.text == NULL) {
+        return exit_code;
     }
-    return exit_code;
+    if (is_new) {
+        (void)setup_will(setup, "send a test mail to %.*s", SLICE_ARG(wanted.notify));
+    }
+    /* A plan with changes is walked again. */
+    if (!setup->is_plan || setup->change_count == 0) {
+        await_test_mail(setup, is_new);
+    }
+    return 0;
 }
 
 /* ---- What this host should run ---- */

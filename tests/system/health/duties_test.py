@@ -126,6 +126,14 @@ def test_setup_sends_one_mail_by_the_stored_settings(world: World) -> None:
     check_equal("test mails", host.file("sent").read_text().count("Subject: [muster mx1] TEST"), 1)
 
 
+def test_a_test_mail_that_hangs_is_no_success_on_a_second_run(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("cat >/opt/sendmail; chmod 755 /opt/sendmail; mkfifo -m 666 /gate", "#!/bin/sh\nexec cat /gate\n")
+    contains(host.run("muster setup --cluster hq --page off --notify ops@example.com --yes", expect=7),
+             "The last mail was NOT sent: no answer yet")
+    contains(host.run("muster setup --yes", expect=7), "nothing to change", "The last mail was NOT sent")
+
+
 def test_a_restored_host_is_healthy_alone(world: World) -> None:
     network = Network(world, ["a", "b"])
     lost, host = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
