@@ -291,9 +291,15 @@ def test_a_caller_gets_no_more_than_the_plan_and_the_records(site: Site, node: N
 def test_a_move_that_its_user_has_undone_is_not_repeated(site: Site, node: Node) -> None:
     message = site.phish("ann")
     site.feed()
-    site.graph.on_moved = lambda moved: (node.kill(), site.graph.user_moves(moved, "inbox"))
+    is_recovered = threading.Event()
+
+    def kill_and_recover(moved: Message) -> None:
+        node.kill()
+        site.graph.user_moves(moved, "inbox")
+        is_recovered.set()
+    site.graph.on_moved = kill_and_recover
     node.call("case.confirm", site.confirmation())
-    wait_for("the user has recovered it", lambda: message.moves and message.folder == "inbox", 60)
+    wait_for("the node is dead and the user has recovered the mail", is_recovered.is_set, 60)
     node.start()
     assert (site.results(), len(message.moves)) == ({"ann": "in_doubt"}, 1)
 
