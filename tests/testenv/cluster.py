@@ -517,6 +517,7 @@ class Cluster:
         """Ask any node until one answers: for calls that may be repeated."""
         def answered():
             self.check_alive()
+            last = Lost("no node runs")
             for node in self.running():
                 try:
                     return [node.call_once(method, params)]

@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 import pytest
 
-from testenv.cluster import World
+from testenv.cluster import Cluster, World
 from testenv.ledger import Ledger, balance_of, external_id
 from testenv.rpc import pack, unpack
 from testenv.wait import Failure, check, check_equal, contains, must_fail, wait_for
@@ -76,6 +76,11 @@ def test_waiting_ends():
     must_fail("a condition that never holds", lambda: wait_for("pigs fly", lambda: False, 0.1), "pigs fly")
     must_fail("a condition that only throws",
               lambda: wait_for("it answers", lambda: 1 // 0, 0.1, (ZeroDivisionError,)), "division")
+
+
+def test_a_call_says_that_no_node_runs(world: World) -> None:
+    cluster = Cluster(world, 1)
+    must_fail("a call to nobody", lambda: cluster.call("cluster.status", deadline_s=0.1), "no node runs")
 
 
 def test_the_codec_reads_what_it_writes():
