@@ -5,6 +5,8 @@
  */
 #include "hand_over.h"
 
+#include <stdlib.h>
+
 #include "base/number.h"
 #include "base/text.h"
 #include "hand_over_parts.h"
@@ -83,8 +85,7 @@ static void note_message(struct hand_over *work, const struct message_record *me
         add_lead(work, lead, LEAD_NEXT);
     }
     if (!has_first && original != 0) {
-        lead.mid = original;
-        add_lead(work, lead, LEAD_ORIGINAL);
+        add_lead(work, (struct lead){.serial = lead.serial, .mid = original}, LEAD_ORIGINAL);
     }
 }
 
@@ -373,6 +374,35 @@ static size_t count_leads(const struct hand_over *work)
     return work->leads.size / sizeof(struct lead);
 }
 
+static int compare_leads(const void *left, const void *right)
+{
+    const struct lead *l = left;
+    const struct lead *r = right;
+    int order = number_compare(l->mid, r->mid);
+    order = order != 0 ? order : slice_compare(l->serial, r->serial);
+    order = order != 0 ? order : number_compare(l->kind, r->kind);
+    order = order != 0 ? order : number_compare(l->other_mid, r->other_mid);
+    return order != 0 ? order : slice_compare(l->message_id, r->message_id);
+}
+
+/* A generation follows each lead once. For example, 200 releases of one spam all lead to the same original, and reading
+ * that merges up to STORY_REVISIONS_MAX revisions. There must be a lead left. */
+static void begin_generation(struct hand_over *work)
+{
+    struct lead *leads = (void *)work->leads.data;
+    const size_t count = count_leads(work);
+    size_t end = work->next + 1;
+    qsort(&leads[work->next], count - work->next, sizeof *leads, compare_leads);
+    for (size_t i = end; i < count; i++) {
+        if (compare_leads(&leads[end - 1], &leads[i]) != 0) {
+            leads[end++] = leads[i];
+        }
+    }
+    work->leads.size = end * sizeof *leads;
+    work->generation_end = end;
+    work->generation++;
+}
+
 bool hand_over_is_done(const struct hand_over *work)
 {
     return work->next == count_leads(work) ||
@@ -391,8 +421,7 @@ struct status hand_over_step(struct hand_over *work, struct store *store,
         return OK;
     }
     if (work->next == work->generation_end) {
-        work->generation_end = count_leads(work);
-        work->generation++;
+        begin_generation(work);
     }
     struct status status = awaited_filter_update(awaited, store, &work->arena);
     const struct lead *leads = (const void *)work->leads.data;

@@ -27,6 +27,8 @@ static struct {
     struct ingest_list *leader;
     uint64_t last_mid;
     size_t search_count;
+    /* How often the message with MID 1 was read whole. */
+    size_t first_read_count;
 } site;
 
 /* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
@@ -34,6 +36,8 @@ __typeof__(store_find_applied) __real_store_find_applied;
 __typeof__(store_find_applied) __wrap_store_find_applied;
 __typeof__(store_visit_applied) __real_store_visit_applied;
 __typeof__(store_visit_applied) __wrap_store_visit_applied;
+__typeof__(message_stories_applied) __real_message_stories_applied;
+__typeof__(message_stories_applied) __wrap_message_stories_applied;
 
 struct status __wrap_store_find_applied(struct store *store, struct arena *arena,
                                         const struct record_query *query, size_t count_max,
@@ -48,6 +52,14 @@ struct status __wrap_store_visit_applied(struct store *store, struct arena *aren
 {
     site.search_count += visit->key.value.size > 0;
     return __real_store_visit_applied(store, arena, visit, next);
+}
+
+struct status __wrap_message_stories_applied(struct store *store, struct arena *arena,
+                                             const struct story_query *query, size_t *read_size,
+                                             struct codec_list *out)
+{
+    site.first_read_count += slice_equal(query->id, slice_of("1"));
+    return __real_message_stories_applied(store, arena, query, read_size, out);
 }
 /* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
@@ -135,6 +147,25 @@ static struct message_record delivered(uint64_t mid)
         "IN", mid, AT_MS + 1000,
         (struct message_outcome){.disposition = slice_of("delivered"), .response = slice_of("ok")});
     record.sender_ip = slice_of(MANAGER_IP);
+    return record;
+}
+
+/* A copy of message 1, which goes to the next gateway. */
+static struct message_record copied(uint64_t mid)
+{
+    struct message_record record = handed_on(mid);
+    struct message_relation *relation = arena_alloc(&site.arena, 1, sizeof *relation);
+    *relation = (struct message_relation){.relation = slice_of("split_from"), .mid = 1};
+    record.message_id = message_id_of(1);
+    record.relations.any = (struct codec_list){relation, 1};
+    return record;
+}
+
+/* A later part of message 1. */
+static struct message_record continued(uint64_t number)
+{
+    struct message_record record = handed_on(1);
+    record.revision = record.last_ms = AT_MS + number * 1000;
     return record;
 }
 
@@ -271,6 +302,24 @@ static void test_no_search_where_nothing_waits(void **state)
         CHECK_U64(submit_new(delivered, 1), 0);
     }
     CHECK_U64(store_flushed_index(site.fixture.store), flushed);
+}
+
+static void test_the_parts_of_a_message_share_one_search(void **state)
+{
+    (void)state;
+    (void)submit_new(handed_on, 1);
+    const size_t for_one = submit_new(continued, 1);
+    CHECK(for_one > 0);
+    CHECK_U64(submit_new(continued, BATCH_COUNT), for_one);
+}
+
+static void test_an_original_is_read_once_for_all_its_copies(void **state)
+{
+    (void)state;
+    (void)submit_new(handed_on, 1);
+    site.first_read_count = 0;
+    (void)submit_new(copied, 20);
+    CHECK_U64(site.first_read_count, 1);
 }
 
 static void test_held_mail_costs_others_nothing(void **state)
@@ -440,6 +489,8 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_site, close_site)
     const struct CMUnitTest tests[] = {
         TEST(test_no_search_where_nothing_waits),
+        TEST(test_the_parts_of_a_message_share_one_search),
+        TEST(test_an_original_is_read_once_for_all_its_copies),
         TEST(test_held_mail_costs_others_nothing),
         TEST(test_halves_under_two_leaders),
         TEST(test_a_full_filter_begins_anew),
