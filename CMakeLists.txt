@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(muster VERSION 0.8.0 LANGUAGES C
+project(muster VERSION 0.9.0 LANGUAGES C
     DESCRIPTION "One cloud identity for a cluster of security appliances")
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)

@@ -1557,7 +1557,7 @@ def test_scanned_before_the_upgrade(world: World) -> None:
     world.build = current
     node.binary = world.program("musterd")
     node.start()
-    wait_for("the level has risen", lambda: node.status(stale=False)["level"] == 8, 30, PASSING)
+    wait_for("the level has risen", lambda: node.status(stale=False)["level"] == 9, 30, PASSING)
     check(threats_after(scan, "scanner") == [1, 2], "the copy has the scan too")
     for text, gaps in (("tls_out:none", {"lacks_tls_out": True}), ("reply_to:desk.test", {"lacks_reply_to": True}),
                        ("mid:5", {"lone_scans": 1}), ("from_domain:bank.test", {"lacks_from_domain": True})):

@@ -15,8 +15,9 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-COMMITS = {"0.3.0": "019c078b", "0.4.0": "19db8911", "0.5.0": "f76d144e", "0.6.0": "788dfd2e", "0.7.0": "206c89e4"}
-PREVIOUS = "0.7.0"
+COMMITS = {"0.3.0": "019c078b", "0.4.0": "19db8911", "0.5.0": "f76d144e", "0.6.0": "788dfd2e", "0.7.0": "206c89e4",
+           "0.8.0": "2722e42c"}
+PREVIOUS = "0.8.0"
 # Without optimisation, which compiles much sooner. A newer compiler may warn of more.
 OPTIONS = ("-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_C_FLAGS_DEBUG=-O0", "-DFAULTS=OFF", "-DWERROR=OFF", "-DWEB_PAGE=OFF")
 TARGETS = ("musterd", "muster", "muster-feed", "muster-web", "muster-cloudsim", "shifted_clock")

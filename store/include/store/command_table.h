@@ -40,7 +40,7 @@
 /* clang-format off */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
 #define COMMANDS_NEXT(ROW) \
-    ROW(COMMAND_NEXT_PROBE,              200, next_probe,              9, ORDER,    TEXT,   text)
+    ROW(COMMAND_NEXT_PROBE,              200, next_probe,             10, ORDER,    TEXT,   text)
 #else
 #define COMMANDS_NEXT(ROW)
 #endif

@@ -56,9 +56,9 @@
 /* The highest level of commands that this program knows. Raised, by one, in a release that adds a
  * command or a field of one; what it adds is of the new level (command_table.h). */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
-#define STORE_LEVEL 9
+#define STORE_LEVEL 10
 #else
-#define STORE_LEVEL 8
+#define STORE_LEVEL 9
 #endif
 #define STORE_LEVEL_MAX 65535
 

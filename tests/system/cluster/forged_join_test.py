@@ -26,7 +26,7 @@ from testenv.tokens import token_bytes
 from testenv.wait import Failure, check, check_equal, wait_for
 
 CONTEXT = b"muster admit statement 1\0"
-LEVEL = 8  # Of commands, as the present program knows them.
+LEVEL = 9  # Of commands, as the present program knows them.
 HELLO, TURNED_AWAY = 1, 2  # Kinds of frames between members.
 NO_TOKEN = "no such join token"
 USED = "was already used"

@@ -19,7 +19,7 @@ from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
-LEVEL = 8  # Of this version: STORE_LEVEL in store/command.h. The next one's is one higher.
+LEVEL = 9  # Of this version: STORE_LEVEL in store/command.h. The next one's is one higher.
 UNKNOWN_METHOD = 2
 EXIT_ERROR = 1
 

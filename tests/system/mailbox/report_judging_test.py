@@ -186,7 +186,7 @@ def test_verdicts_and_the_warning_at_a_release(world: World) -> None:
         ask(12)
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_below_the_level_of_verdicts(world: World) -> None:
     """Members of 0.7.0 could apply neither a verdict nor a comment. The text needs nothing of them."""
     current, world.build = world.build, release_build("0.7.0")

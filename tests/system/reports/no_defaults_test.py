@@ -67,7 +67,7 @@ def test_stopped_mail(node: Node, feed: Feed) -> None:
     check_equal("the table", (head[-1], busy), ("STOPPED", ["2", "0", "1", "1", "0", "0", "3"]))
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_stopped_mail_during_an_upgrade(world: World) -> None:
     """Only an answer that takes stopped mail for clean has the note, and only until the records have their new keys."""
     current, world.build = world.build, release_build("0.7.0")

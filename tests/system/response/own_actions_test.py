@@ -288,7 +288,7 @@ def test_before_and_during_an_upgrade(world: World) -> None:
     contains(node.muster(*contain, expect=3), "upgrade")
     assert (node.call("case.list").get("cases", []), len(gateway.state()["deleted"])) == ([], 3)
     restart(0)
-    wait_for("the level rises", lambda: node.status()["level"] == 8, 60, PASSING)
+    wait_for("the level rises", lambda: node.status()["level"] == 9, 60, PASSING)
     node.muster("quarantine", "release", "Policy", "mx", "103", *ACT)
     wait_for("the message knows", lambda: found(node, "appliance:MX result:released") == [3], 60, PASSING)
     assert found(node, "result:deleted") == [], "an upgrade adds nothing to the records of the earlier release"

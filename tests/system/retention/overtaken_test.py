@@ -77,7 +77,7 @@ def test_an_import_is_undone_beside_feeds(node: Node, feed: Feed, later: Callabl
     check_equal("the audit log", undo_outcomes(node), ["done"] * ROUNDS)
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_a_member_of_0_7_0_agrees(world: World) -> None:
     """The only voter is upgraded. Both members write an overtaken undo into the audit log and the digest."""
     current, world.build = world.build, release_build("0.7.0")
