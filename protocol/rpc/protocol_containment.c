@@ -69,6 +69,7 @@ static const struct codec_field decision_fields[] = {
     CODEC_OPTIONAL(struct rpc_decision, 14, group_ids, CODEC_TEXTS, WAVE_GROUPS_MAX),
     CODEC_OPTIONAL(struct rpc_decision, 15, removal_count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_decision, 16, removable_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_decision, 17, needs_tick, CODEC_BOOL, 1),
 };
 const struct codec rpc_decision_codec = CODEC(struct rpc_decision, "decision", decision_fields);
 

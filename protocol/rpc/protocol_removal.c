@@ -30,7 +30,6 @@ static const struct codec group_codec =
 
 static const struct codec_field plan_fields[] = {
     CODEC_OPTIONAL(struct rpc_plan_mailboxes, 1, offered, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct rpc_plan_mailboxes, 2, takes_all, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_plan_mailboxes, 3, groups, CODEC_LIST, WAVE_GROUPS_MAX,
                           &group_codec),
 };

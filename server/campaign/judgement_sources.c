@@ -5,6 +5,7 @@
  */
 #include "judgement_sources.h"
 
+#include "alert_copies.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "merge/record_revision.h"
@@ -75,6 +76,10 @@ struct step {
     struct message_record *parts;
     struct case_mark *marks;
     size_t count;
+    /* For an alert: the same messages again, and the result of alert_copies_find(). Both lie in the report's arena. */
+    struct report report;
+    struct wave_member *members;
+    const bool *is_copy;
 };
 
 static const struct alert_view *find_alert(const struct step *step, uint64_t number)
@@ -140,6 +145,9 @@ static struct status take_message(void *context, const struct message_story *sto
     *mark = case_mark_of(message);
     mark->serial = arena_copy(step->arena, mark->serial);
     mark->sender = arena_copy(step->arena, mark->sender);
+    if (step->source.alert != 0) {
+        step->members[step->count] = wave_member_make(&step->report, message);
+    }
     step->parts[step->count++] =
         (struct message_record){.serial = mark->serial,
                                 .mid = message->mid,
@@ -160,7 +168,8 @@ static struct status find_messages(struct step *step, const struct rpc_search *s
     struct status status = OK;
     bool is_complete = true;
     if (!failed(search_plan_of(search, step->arena, &plan))) {
-        if (step->source.casebook != 0 || step->source.alert != 0) {
+        /* An alert needs its judged mail, too, to tell a shared link from a personal one. */
+        if (step->source.casebook != 0) {
             search_plan_add(&plan,
                             (struct search_term){.excludes = true, .choices = &judged, .count = 1});
         }
@@ -180,14 +189,15 @@ static struct status find_messages(struct step *step, const struct rpc_search *s
 }
 
 /* What the message's judgement should be, without its time. */
-static struct message_judgement decide(const struct step *step, const struct case_mark *mark,
+static struct message_judgement decide(const struct step *step, size_t index,
                                        struct message_judgement present)
 {
+    const struct case_mark *mark = &step->marks[index];
     if (mark->case_id != 0) {
         return (struct message_judgement){.casebook = mark->casebook.size > 0 ? mark->case_id : 0};
     }
-    if (step->source.alert != 0) {
-        return (struct message_judgement){.alert = step->source.alert};
+    if (step->is_copy != NULL && (present.alert == 0 || present.alert == step->source.alert)) {
+        return (struct message_judgement){.alert = step->is_copy[index] ? step->source.alert : 0};
     }
     const struct alert_view *alert = find_alert(step, present.alert);
     const bool is_kept = present.alert != 0 && (alert == NULL || alert_calls_phishing(alert));
@@ -200,7 +210,7 @@ static void keep_changed(struct step *step, struct codec_list *out)
     *out = (struct codec_list){.items = step->parts};
     for (size_t i = 0; i < step->count; i++) {
         struct message_judgement *present = step->parts[i].judgements.items;
-        struct message_judgement wanted = decide(step, &step->marks[i], *present);
+        struct message_judgement wanted = decide(step, i, *present);
         if (wanted.casebook != present->casebook || wanted.alert != present->alert) {
             /* An earlier leader's clock may have been ahead. */
             wanted.at_ms = number_max(now_ms, present->at_ms + 1);
@@ -214,7 +224,7 @@ struct status judgement_walk_step(struct store *store, struct judgement_source s
                                   struct judgement_walk *walk, struct arena *arena,
                                   struct codec_list *parts)
 {
-    struct step step = {.store = store, .arena = arena, .source = source};
+    struct step step = {.store = store, .arena = arena, .source = source, .report.store = store};
     struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY)};
     *parts = (struct codec_list){0};
     struct status status = store_flushed_alerts(store, arena, &step.alerts);
@@ -227,12 +237,20 @@ struct status judgement_walk_step(struct store *store, struct judgement_source s
     }
     step.parts = arena_alloc(arena, JUDGEMENT_STEP_MAX, sizeof *step.parts);
     step.marks = arena_alloc(arena, JUDGEMENT_STEP_MAX, sizeof *step.marks);
+    step.members = arena_alloc(&step.report.arena, JUDGEMENT_STEP_MAX, sizeof *step.members);
     status = find_messages(&step, &search, walk);
+    if (!failed(status) && source.alert != 0 && step.count > 0) {
+        step.report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
+        step.is_copy = alert_copies_find(&step.report, find_alert(&step, source.alert),
+                                         step.members, step.count);
+        status = step.report.status;
+    }
     if (!failed(status)) {
         status = case_marks_find(store, arena, step.marks, step.count);
     }
     if (!failed(status)) {
         keep_changed(&step, parts);
     }
+    arena_release(&step.report.arena);
     return status;
 }

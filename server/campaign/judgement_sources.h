@@ -3,7 +3,7 @@
  * worker thread.
  *
  * A case judges the messages that its containments have ticked (search/case_marks.h). An alert that an analyst has closed
- * as phishing judges what its search had found by then, except what a case has released.
+ * as phishing judges the copies of its email that had arrived by then (alert_copies.h), except what a case has released.
  *
  * A judgement is withdrawn if its case is deleted or releases the message, or if its alert loses the verdict. It stays
  * when the alert is deleted for its age.

@@ -76,12 +76,6 @@ static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_
     return block;
 }
 
-/* A search names what to block, so of the mail that it finds only what stays held speaks against that. */
-static bool speaks_against(const struct wave_model *model, const struct wave_member *member)
-{
-    return !member->is_ticked && (!model->is_of_search || member->holds.count > 0);
-}
-
 static void count_message(struct choosing *choosing, const struct wave_member *member,
                           enum block_kind kind, struct slice text, bool tells)
 {
@@ -89,7 +83,7 @@ static void count_message(struct choosing *choosing, const struct wave_member *m
     if (block != NULL) {
         block->messages++;
         block->suggested |= tells;
-        block->unlike |= speaks_against(choosing->model, member);
+        block->unlike |= !member->is_ticked;
         choosing->has_released[kind][block - choosing->blocks[kind]] |= member->is_released;
         block->outgoing |= member->is_outgoing && kind != BLOCK_LINK;
     }
@@ -157,7 +151,6 @@ static uint64_t find_start(struct report *report, uint64_t first_ms,
 /* ---- What is suggested ---- */
 
 struct checking {
-    const struct wave_model *model;
     const struct wave_reading *reading;
     struct message_finder finder;
     bool has_released;
@@ -175,8 +168,7 @@ static struct status stop_at_unticked(void *context, const struct message_story 
     checking->finder.is_full |= checking->has_released;
     /* Its copies stand for a message that was split or rewritten. */
     const struct wave_member *member = wave_member_find(checking->reading, record);
-    checking->finder.is_full |=
-        member != NULL ? speaks_against(checking->model, member) : !record_is_replaced(record);
+    checking->finder.is_full |= member != NULL ? !member->is_ticked : !record_is_replaced(record);
     return OK;
 }
 
@@ -201,8 +193,7 @@ static enum familiarity find_unticked(struct choosing *choosing, enum block_kind
     struct search_plan plan = {
         .terms = {.items = {{.choices = &choice, .count = 1}, {.choices = &mail, .count = 1}},
                   .count = 2}};
-    struct checking checking = {.model = choosing->model,
-                                .reading = choosing->reading,
+    struct checking checking = {.reading = choosing->reading,
                                 .finder = {.end_at_ms = choosing->end_at_ms,
                                            .context = &checking,
                                            .visit = stop_at_unticked}};

@@ -9,8 +9,8 @@
  *
  * Blocking what honest mail has stops that mail. So a block is suggested only if an observable names it, it is
  * new, and all stored mail with it is ticked (wave_groups.h) and was not released. For a link, that holds of its
- * host. A search's mail needs no tick if it is not held. After a triage, every ticked message must have the block,
- * and a link must be the only new link or file: any other may be the malicious one.
+ * host. After a triage, every ticked message must have the block, and a link must be the only new link or file: any
+ * other may be the malicious one.
  *
  * An indirect member (wave_reading.h) adds no candidate, and speaks against none.
  *

@@ -155,17 +155,21 @@ static void mark_member(struct report *report, uint64_t id, const struct rpc_wav
     }
 }
 
+static struct case_mark case_mark_of_member(const struct wave_member *member)
+{
+    return (struct case_mark){.serial = member->message.serial,
+                              .mid = member->message.mid,
+                              .original_mid = member->original_mid,
+                              .sender = member->message.sender,
+                              .start_ms = member->message.at_ms};
+}
+
 static void mark_phishing(struct report *report, struct wave_member *members, size_t count)
 {
     struct case_mark *marks = arena_alloc(&report->arena, count, sizeof *marks);
     for (size_t i = 0; i < count; i++) {
-        const struct rpc_wave_message *message = &members[i].message;
         if (members[i].holds.count > 0) {
-            marks[i] = (struct case_mark){.serial = message->serial,
-                                          .mid = message->mid,
-                                          .original_mid = members[i].original_mid,
-                                          .sender = message->sender,
-                                          .start_ms = message->at_ms};
+            marks[i] = case_mark_of_member(&members[i]);
         }
     }
     if (!failed(report->status)) {
@@ -219,30 +223,35 @@ void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list
 
 /* ---- What a containment is about ---- */
 
-bool wave_case_takes_all(const struct wave_reading *reading, struct codec_list groups)
+void wave_case_mark_own(struct report *report, const struct rpc_wave *kept,
+                        struct wave_reading *reading)
 {
-    bool takes_all = groups.count == 1 && !((const struct rpc_wave_group *)groups.items)->reported;
-    for (size_t i = 0; i < reading->member_count + reading->nearby_count; i++) {
-        const struct wave_member *one = &reading->members[i];
-        takes_all = takes_all && one->holds.count == 0 && !one->is_released && !one->is_indirect;
+    const size_t count = reading->member_count + reading->nearby_count;
+    struct case_mark *marks = arena_alloc(&report->arena, count, sizeof *marks);
+    for (size_t i = 0; i < count; i++) {
+        marks[i] = case_mark_of_member(&reading->members[i]);
     }
-    return takes_all;
+    if (!failed(report->status)) {
+        report->status = case_marks_find(report->store, &report->arena, marks, count);
+    }
+    for (size_t i = 0; i < count; i++) {
+        /* A later case may have released the message. */
+        reading->members[i].is_of_case =
+            marks[i].casebook.size > 0 && case_marks_has(kept, &marks[i]);
+    }
 }
 
 struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
-                                        struct codec_list groups,
                                         const struct rpc_wave_query *query)
 {
     const size_t count = reading->member_count + reading->nearby_count;
     struct slice *keys = arena_alloc(arena, count, sizeof *keys);
     struct codec_list set = {.items = keys};
-    const bool takes_all = wave_case_takes_all(reading, groups);
     for (size_t i = 0; i < count && set.count < WAVE_MARKS_MAX; i++) {
         const struct wave_member *one = &reading->members[i];
         const bool is_left =
             one->holds.count > 0 && slices_have(query->left.items, query->left.count, one->key);
-        if (takes_all ||
-            (!is_left && slices_have(query->groups.items, query->groups.count, one->group))) {
+        if (!is_left && slices_have(query->groups.items, query->groups.count, one->group)) {
             keys[set.count++] =
                 case_marks_key(arena, one->message.serial, one->message.mid, one->message.sender);
         }

@@ -32,13 +32,13 @@ void wave_case_mark(struct report *report, struct wave_reading *reading);
 /* Set `key` of each struct rpc_wave_block, and untick those that the case `id`, if not 0, has left. Likewise. */
 void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks);
 
-/* Whether a search has found one group, with nothing held or released. There is then nothing to tick. */
-bool wave_case_takes_all(const struct wave_reading *reading, struct codec_list groups);
+/* Set `is_of_case` of each member and nearby message that the case of `kept` calls phishing. Likewise. */
+void wave_case_mark_own(struct report *report, const struct rpc_wave *kept,
+                        struct wave_reading *reading);
 
 /* The sorted case_marks_key() of the messages that a containment is about: those of its ticked groups that were not
- * left. A search that finds one group, and nothing held or released, has nothing to tick, and is about all of it. */
+ * left. */
 struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
-                                        struct codec_list groups,
                                         const struct rpc_wave_query *query);
 
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have

@@ -54,6 +54,8 @@ struct table {
     const struct wave_model *model;
     /* Why the model's group has no tick. Empty if nothing speaks against one. */
     struct coded objection;
+    /* The search finds held mail in the model's group only, so it is clear what a release means. */
+    bool may_release;
     /* Of its oldest message. */
     uint64_t first_ms;
     struct entry *entries;
@@ -277,15 +279,16 @@ static void say_differences(const struct table *table, const struct group *group
         say(table, row, CODED_GROUP_REST());
         return;
     }
-    if (entry->differences == 0) {
+    if (entry->member->is_of_case) {
+        say(table, row, CODED_GROUP_OF_CASE());
+    } else if (entry->differences == 0) {
         say(table, row, table->model->is_reported ? CODED_GROUP_REPORTED() : CODED_GROUP_FIRST());
     }
-    if (entry->differences == 0 && !entry->is_left && !entry->is_indirect &&
-        !table->model->is_reported) {
-        row->ticked_for_release = coded_is(&table->objection, CODE_GROUP_RELEASED);
+    if (entry->differences == 0 && !entry->is_left && !row->ticked) {
+        row->ticked_for_release = table->may_release;
         row->needs_choice = coded_is(&table->objection, CODE_GROUP_SEVERAL);
     }
-    if (entry->is_left || entry->differences == 0) {
+    if (entry->is_left || (entry->differences == 0 && !row->ticked)) {
         add_phrase(row, entry->is_left ? entry->member->left : table->objection);
     }
     if (entry->is_indirect) {
@@ -403,14 +406,22 @@ static const struct wave_member *find_reported(const struct wave_reading *readin
     return found;
 }
 
-static const struct wave_member *find_oldest_held(const struct wave_reading *reading)
+static unsigned rank_as_model(const struct wave_member *member)
 {
-    for (size_t i = 0; i < reading->member_count; i++) {
-        if (reading->members[i].holds.count > 0) {
-            return &reading->members[i];
+    return (member->is_of_case ? 4U : 0U) + (member->holds.count > 0 ? 2U : 0U) +
+           (member->is_indirect ? 0U : 1U);
+}
+
+/* The oldest message of the highest rank. */
+static const struct wave_member *find_unreported(const struct wave_reading *reading)
+{
+    const struct wave_member *found = reading->members;
+    for (size_t i = 1; i < reading->member_count; i++) {
+        if (rank_as_model(&reading->members[i]) > rank_as_model(found)) {
+            found = &reading->members[i];
         }
     }
-    return reading->members;
+    return found;
 }
 
 /* Returns the headers that other messages are compared with. */
@@ -418,7 +429,7 @@ static struct rpc_triage_member choose_model(struct report *report, struct wave_
                                              struct rpc_triage_member author,
                                              struct wave_model *model)
 {
-    model->member = find_oldest_held(reading);
+    model->member = find_unreported(reading);
     if (model->is_of_search) {
         author = (struct rpc_triage_member){.from = model->member->message.from,
                                             .from_domain = model->member->from_domain,
@@ -435,8 +446,7 @@ static struct rpc_triage_member choose_model(struct report *report, struct wave_
 
 static bool may_tick(const struct wave_model *model)
 {
-    return model->is_of_search ? model->member->holds.count > 0 && !model->member->is_indirect
-                               : model->is_reported;
+    return model->is_of_search ? !model->member->is_indirect : model->is_reported;
 }
 
 static bool is_like_model(const struct table *table, const struct wave_member *member)
@@ -445,40 +455,65 @@ static bool is_like_model(const struct table *table, const struct wave_member *m
     return wave_model_compare(table->report, table->model, member, &sender) == 0;
 }
 
-static struct coded find_objection(const struct table *table,
-                                   const struct rpc_triage_member *author)
+/* What the mail of the table shows about the model's group. */
+struct survey {
+    bool has_released;
+    /* Releases were looked for, and there may be more. */
+    bool is_cut;
+    bool has_copy_outside;
+    /* A message of the group is no threat. */
+    bool has_unflagged;
+    /* Another group has held mail, or mail that the search finds directly. */
+    bool has_other_held;
+    bool has_other_found;
+};
+
+static struct survey survey_mail(const struct table *table, const struct rpc_triage_member *author)
 {
     const struct wave_reading *reading = table->reading;
     const struct wave_model *model = table->model;
     struct wave_reading released = {0};
-    const bool is_read =
-        !may_tick(model) || wave_read_released(table->report, model->member, &released);
-    bool has_released = false;
-    bool has_copy_outside = false;
-    bool has_other_held = false;
+    struct survey found = {.is_cut = may_tick(model) &&
+                                     !wave_read_released(table->report, model->member, &released)};
     wave_author_mark(table->report, &released, author);
     for (size_t i = 0; i < released.member_count; i++) {
-        has_released |= is_like_model(table, &released.members[i]);
+        found.has_released |= is_like_model(table, &released.members[i]);
     }
     for (size_t i = 0; i < table->entry_count; i++) {
         const struct wave_member *member = &reading->members[i];
-        const bool is_like = is_like_model(table, member);
-        has_released |= is_like && member->is_released;
-        has_copy_outside |= is_like && i >= reading->member_count;
-        has_other_held |= !is_like && member->holds.count > 0;
+        if (is_like_model(table, member)) {
+            found.has_released |= member->is_released;
+            found.has_copy_outside |= i >= reading->member_count;
+            found.has_unflagged |= !member->is_threat;
+        } else {
+            found.has_other_held |= member->holds.count > 0;
+            found.has_other_found |= !member->is_indirect;
+        }
+    }
+    return found;
+}
+
+static struct coded find_objection(const struct table *table, struct survey survey)
+{
+    const struct wave_model *model = table->model;
+    enum familiarity past = model->is_of_search ? model->named_familiarity : model->familiarity;
+    if (!survey.has_unflagged) {
+        past = FAMILIARITY_NEW;
     }
     const struct {
         bool applies;
         const struct coded_draft *phrase;
     } rows[] = {
+        {model->is_of_case, CODED_GROUP_NOT_OF_CASE()},
         {model->is_unconfirmed, CODED_GROUP_UNCONFIRMED()},
-        {model->is_of_search && has_other_held, CODED_GROUP_SEVERAL()},
+        {model->is_of_search && (survey.has_other_held || survey.has_other_found),
+         CODED_GROUP_SEVERAL()},
         {!model->is_of_search && !model->is_reported, CODED_GROUP_REPORTED_MISSING()},
-        {has_released, CODED_GROUP_RELEASED()},
-        {model->is_reported && model->familiarity == FAMILIARITY_KNOWN, CODED_GROUP_NOTHING_NEW()},
-        {!is_read || (model->is_reported && model->familiarity != FAMILIARITY_NEW),
-         CODED_GROUP_PAST_UNKNOWN()},
-        {has_copy_outside, CODED_GROUP_BEYOND_SEARCH()},
+        {survey.has_released, CODED_GROUP_RELEASED()},
+        {model->is_of_search && past == FAMILIARITY_KNOWN, CODED_GROUP_KNOWN_SENDER()},
+        {past == FAMILIARITY_KNOWN, CODED_GROUP_NOTHING_NEW()},
+        {survey.is_cut || past != FAMILIARITY_NEW, CODED_GROUP_PAST_UNKNOWN()},
+        {survey.has_copy_outside, CODED_GROUP_BEYOND_SEARCH()},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].applies) {
@@ -496,15 +531,18 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
                           .is_indirect = member->is_indirect,
                           .is_left = member->left.code.size > 0};
     entry.differences = wave_model_compare(table->report, model, member, &entry.sender);
-    member->is_nearby = is_outside && !(model->is_reported && entry.differences == 0);
+    member->is_nearby =
+        is_outside && !member->is_of_case && !(model->is_reported && entry.differences == 0);
     if (member->is_nearby) {
         entry.section = SECTION_NEARBY;
         return entry;
     }
     if (entry.differences == 0) {
         entry.is_indirect = model->member->is_indirect;
-        member->is_ticked = table->objection.code.size == 0 && !entry.is_left && may_tick(model);
     }
+    const bool has_evidence =
+        entry.differences == 0 && table->objection.code.size == 0 && may_tick(model);
+    member->is_ticked = (has_evidence || member->is_of_case) && !entry.is_left;
     entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;
     return entry;
 }
@@ -523,7 +561,10 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
                           .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
     const struct rpc_triage_member author = choose_model(report, reading, *reported, model);
     wave_model_study(report, reading, model);
-    table.objection = find_objection(&table, &author);
+    const struct survey survey = survey_mail(&table, &author);
+    table.objection = find_objection(&table, survey);
+    table.may_release = model->is_of_search && !model->is_of_case && may_tick(model) &&
+                        model->member->holds.count > 0 && !survey.has_other_held;
     for (size_t i = 0; i < count; i++) {
         table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);
         if (reading->members[i].message.at_ms < table.first_ms) {

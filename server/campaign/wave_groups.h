@@ -4,15 +4,21 @@
  *
  * Deleting and releasing are final, so muster does not judge whether a difference matters. There is one rule:
  *
- *     A plan ticks at most one group, the mail that does not differ from the model (wave_model.h).
+ *     A plan ticks at most one group, the mail that does not differ from the model (wave_model.h), and only on
+ *     evidence: something in it is new, or all of it is a threat.
  *
- *   - After a report, the model is the reported mail. Something in it must be new, and the search must find all of it.
- *     A report from the mailbox must be a recipient's, or an operator must have accepted it.
- *   - For a search, the model is the oldest held message. No held message may differ from it, or be indirect.
+ *   - After a report, the model is the reported mail, and the search must find all of it. A report from the mailbox must
+ *     be a recipient's, or an operator must have accepted it.
+ *   - A search points at no message, so it must find only one group, apart from indirect mail that is not held. A link
+ *     or a file counts as new only if the search names it.
+ *
+ * A partner's account is hijacked. `from:kim` finds the phishing and a held invoice, and neither is ticked. If it finds
+ * only the invoice, its new PDF is no evidence. `url:` with the new link finds only the phishing, which is ticked.
+ *
+ * The plan for a case guesses nothing: it ticks the messages that the case has marked, in however many groups.
  *
  * What a person has decided stands. A release of such mail takes the tick off the group, wherever it was made and
  * whether or not the search finds it. A copy that was left (wave_case.h) moves to a group without a tick.
- * The clients know what a tick is for, and never release a copy that the plan marks as malware.
  *
  * The other mail is grouped more coarsely, to keep the table short: all new senders count as one, and after a report
  * so do all other subjects; other links count by their sites, and other files by their number.

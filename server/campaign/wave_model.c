@@ -47,15 +47,20 @@ struct study {
     struct wave_model *model;
 };
 
+static void add_familiarity(enum familiarity *sum, enum familiarity found)
+{
+    if (found != FAMILIARITY_KNOWN && *sum != FAMILIARITY_NEW) {
+        *sum = found;
+    }
+}
+
 /* Mail of the period that has a telling value belongs to the wave. Any earlier mail makes another value familiar. */
 static enum familiarity probe(struct study *study, struct search_choice choice, bool tells)
 {
     struct wave_model *model = study->model;
     const enum familiarity found = wave_past_probe(
         study->report, choice, tells ? model->since_ms : study->reading->wave.first_ms);
-    if (found != FAMILIARITY_KNOWN && model->familiarity != FAMILIARITY_NEW) {
-        model->familiarity = found;
-    }
+    add_familiarity(&model->familiarity, found);
     return found;
 }
 
@@ -71,6 +76,10 @@ static void study_content(struct study *study, struct search_choice choice, bool
     const enum familiarity found = probe(study, choice, tells);
     study->model->new_count += found != FAMILIARITY_KNOWN;
     study->model->has_telling_content |= tells && found == FAMILIARITY_NEW;
+    if (wave_past_is_named(study->model->observables,
+                           choice.kind == RECORD_KEY_URL ? "url" : "sha256", choice.text)) {
+        add_familiarity(&study->model->named_familiarity, found);
+    }
 }
 
 /* An address with a tag is new each time, so its domain stands for it. Mail that reached nobody does
@@ -196,14 +205,19 @@ static struct slice find_stem(const struct study *study, struct slice link)
     return size > 0 && slice_equal(record_url_host(stem), host) ? stem : link;
 }
 
-static bool is_on_new_host(const struct study *study, struct slice link)
+/* Whether the link is on a new host. After a triage, the analyst must have used that host. */
+static bool study_host(struct study *study, struct slice link)
 {
-    const struct wave_model *model = study->model;
+    struct wave_model *model = study->model;
     const struct search_choice host = affected_host_choice(record_url_host(link));
-    return wave_past_is_named(model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain",
-                              host.text) &&
-           !affected_link_is_carrier(link) &&
-           wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
+    const bool is_named = wave_past_is_named(
+        model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain", host.text);
+    const bool is_new = (is_named || model->is_of_search) && !affected_link_is_carrier(link) &&
+                        wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
+    if (is_named && is_new) {
+        model->named_familiarity = FAMILIARITY_NEW;
+    }
+    return is_new;
 }
 
 static void study_links(struct study *study)
@@ -221,8 +235,7 @@ static void study_links(struct study *study)
             study_content(study, (struct search_choice){RECORD_KEY_URL, link},
                           wave_past_is_link_named(model->observables, link));
         }
-        const bool may_vary =
-            !wave_set_has(model->shared_links, link) && is_on_new_host(study, link);
+        const bool may_vary = study_host(study, link) && !wave_set_has(model->shared_links, link);
         const struct slice stem = may_vary ? find_stem(study, link) : link;
         if (stem.size < link.size) {
             stems[model->stems.count++] = stem;
@@ -252,6 +265,7 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
     model->sender = normalise_sender(report, member->message.sender, true);
     study_sender(&study);
     study_reply_to(&study);
+    model->named_familiarity = model->familiarity;
     study_links(&study);
     for (size_t i = 0; i < member->files.count; i++) {
         char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -352,4 +366,14 @@ unsigned wave_model_compare(struct report *report, const struct wave_model *mode
         }
     }
     return differences;
+}
+
+bool wave_model_has_copy(struct report *report, const struct wave_model *model,
+                         const struct wave_member *member)
+{
+    struct search_choice sender;
+    /* The customers of a bulk mailer share the fronts of their links. */
+    const bool ignores_author = model->has_telling_content && model->stems.count == 0;
+    const unsigned ignored = ignores_author ? WAVE_OTHER_SENDER | WAVE_OTHER_HEADER : 0;
+    return (wave_model_compare(report, model, member, &sender) & ~ignored) == 0;
 }

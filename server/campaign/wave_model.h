@@ -31,6 +31,8 @@ struct wave_model {
     bool is_reported;
     /* Nobody has reported a mail. */
     bool is_of_search;
+    /* The plan is for the mail of a case (wave_case_mark_own()). `is_of_search` is set, too. */
+    bool is_of_case;
     /* Of struct observable: what tells the wave. It is new if no mail had it before `since_ms`. */
     struct codec_list observables;
     uint64_t since_ms;
@@ -41,6 +43,8 @@ struct wave_model {
 
     /* FAMILIARITY_NEW if its sender, its Reply-To, or any link or file is. */
     enum familiarity familiarity;
+    /* The same without the links and files that no observable names. Each honest invoice is a new file, too. */
+    enum familiarity named_familiarity;
     /* Of its links and files, those that are or may be new. */
     size_t new_count;
 
@@ -67,5 +71,15 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
  * is grouped by. */
 unsigned wave_model_compare(struct report *report, const struct wave_model *model,
                             const struct wave_member *member, struct search_choice *sender);
+
+/*
+ * Whether a verdict on the model holds for the message, too, after wave_author_mark(). It does if nothing differs, or
+ * only the author of mail with the very same new link or file.
+ *
+ * "Renew" with a new link comes from three addresses, and all are copies. An advisory quotes that link under another
+ * subject, and is none.
+ */
+bool wave_model_has_copy(struct report *report, const struct wave_model *model,
+                         const struct wave_member *member);
 
 #endif

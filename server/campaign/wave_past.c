@@ -6,11 +6,33 @@
 #include "wave_past.h"
 
 #include "base/clock.h"
+#include "protocol/cases.h"
 #include "protocol/observable_table.h"
 #include "protocol/record_result.h"
 
 #define COUNT_READING_MS 300
 #define STOPPED_READ_MAX 500
+
+static void take_from_term(const struct search_term *term, struct codec_list *out)
+{
+    for (size_t i = 0; !term->excludes && i < term->count; i++) {
+        const char *type = observable_type_of_choice(term->choices[i]);
+        if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
+            ((struct record_observable *)out->items)[out->count++] =
+                (struct record_observable){.type = slice_of(type), .value = term->choices[i].text};
+        }
+    }
+}
+
+struct codec_list wave_past_list_named(struct arena *arena, const struct search_terms *terms)
+{
+    struct codec_list taken = {
+        .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
+    for (size_t i = 0; i < terms->count; i++) {
+        take_from_term(&terms->items[i], &taken);
+    }
+    return taken;
+}
 
 bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value)
 {

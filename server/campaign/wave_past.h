@@ -9,6 +9,9 @@
 
 #include "reports/affected_links.h"
 
+/* Of struct record_observable: the addresses, hosts, links and files that a search asks for. */
+struct codec_list wave_past_list_named(struct arena *arena, const struct search_terms *terms);
+
 /* Whether a list of struct observable has the value with this type. A domain includes those below it. */
 bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value);
 

@@ -298,10 +298,9 @@ static struct danger_alert find_alert(struct walk *walk, const struct message_re
     return alert;
 }
 
-static void add_member(struct walk *walk, const struct message_story *story,
-                       union delivery_list deliveries)
+static struct wave_member read_member(struct walk *walk, const struct message_record *record,
+                                      union delivery_list deliveries)
 {
-    const struct message_record *record = &story->whole;
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
     const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
     bool is_delivered = false;
@@ -326,6 +325,7 @@ static void add_member(struct walk *walk, const struct message_story *story,
         .has_sdr_line = record->from_domain.size > 0,
         .reply_to = keep(walk, record->reply_to, WAVE_TEXT_SIZE_MAX),
         .links = values_of(walk, record, "url"),
+        .is_threat = record_is_threat(record),
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds,
         .is_indirect = walk->is_indirect,
@@ -340,6 +340,18 @@ static void add_member(struct walk *walk, const struct message_story *story,
     member.targets = targets_of(walk, member.links);
     record_findings(record, &walk->report->arena, &member.findings);
     read_files(walk, record, &member);
+    return member;
+}
+
+struct wave_member wave_member_make(struct report *report, const struct message_record *record)
+{
+    return read_member(&(struct walk){.report = report}, record, (union delivery_list){0});
+}
+
+static void add_member(struct walk *walk, const struct message_story *story,
+                       union delivery_list deliveries)
+{
+    const struct wave_member member = read_member(walk, &story->whole, deliveries);
     buffer_append(&walk->members, &member, sizeof member);
 }
 

@@ -45,6 +45,10 @@ struct wave_member {
     /* See message_was_released_by_person() and record_findings(). */
     bool is_released;
     struct codec_list findings;
+    /* The message has the class "threat", by a gateway's verdict or an analyst's. */
+    bool is_threat;
+    /* Set by wave_case_mark_own(). */
+    bool is_of_case;
     /* wave_case_mark() adds the case, if the message is held. */
     struct danger danger;
     /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
@@ -96,6 +100,9 @@ void wave_read_nearby(struct report *report, struct codec_list searches, struct 
  * False if there may be more. */
 bool wave_read_released(struct report *report, const struct wave_member *like,
                         struct wave_reading *out);
+
+/* A message by itself, without what became of it. */
+struct wave_member wave_member_make(struct report *report, const struct message_record *record);
 
 /* NULL if the message is not in the wave. */
 const struct wave_member *wave_member_find(const struct wave_reading *reading,

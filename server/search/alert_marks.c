@@ -6,6 +6,7 @@
 #include "alert_marks.h"
 
 #include "base/number.h"
+#include "protocol/record_judgement.h"
 #include "protocol/search_results.h"
 
 /* As far as a triage looks back, and as long as a case takes in later mail of its campaign. */
@@ -22,10 +23,7 @@ bool alert_marks_is_near(const struct alert_view *alert, const struct message_re
 /* 0 for an alert that gives no warning. */
 static uint64_t weigh(const struct alert_view *alert)
 {
-    if (alert_calls_phishing(alert)) {
-        return UINT64_MAX;
-    }
-    return alert->done_ms == 0 ? alert->reporters + 1 : 0;
+    return alert->done_ms == 0 || alert_calls_phishing(alert) ? alert->reporters + 1 : 0;
 }
 
 /* A page of held mail asks for each of its rows, so a search is parsed only once. One that is invalid finds nothing. */
@@ -44,6 +42,10 @@ static bool is_found(struct alert_marks *marks, size_t index, const struct messa
 
 struct danger_alert alert_marks_find(struct alert_marks *marks, const struct message_record *record)
 {
+    const struct message_judgement *judgement = record_judgement(record);
+    if (judgement != NULL && judgement->alert != 0) {
+        return (struct danger_alert){judgement->alert, true};
+    }
     struct danger_alert found = {0};
     uint64_t weight = 0;
     if (!marks->is_read) {
@@ -56,7 +58,7 @@ struct danger_alert alert_marks_find(struct alert_marks *marks, const struct mes
         if (weigh(alert) > weight && alert_marks_is_near(alert, record) &&
             is_found(marks, i, record)) {
             weight = weigh(alert);
-            found = (struct danger_alert){alert->number, alert_calls_phishing(alert)};
+            found = (struct danger_alert){.number = alert->number};
         }
     }
     return found;

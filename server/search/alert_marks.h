@@ -1,9 +1,9 @@
 /*
  * Which alert of reported mail has a message in its campaign. From any thread.
  *
- * Whoever releases a held message must learn that people have reported the same campaign. An alert counts while it is
- * open, and after it was closed as phishing. Its campaign is what its search finds near its own messages. Records are
- * not changed, so the mark ends when the alert is deleted.
+ * Whoever releases a held message must learn that people have reported similar mail: what an alert's search finds near
+ * its own messages. An alert counts while it is open, and after it was closed as phishing. Only the message's own
+ * judgement calls it phishing (campaign/alert_copies.h), because the search also finds honest mail.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -29,7 +29,7 @@ struct alert_marks {
 /* Whether the alert is of reported mail, and the message came from a day before its first one to 30 days after its last. */
 bool alert_marks_is_near(const struct alert_view *alert, const struct message_record *record);
 
-/* A verdict outranks an open alert. Otherwise the alert with the most reporters is named. */
+/* The alert that has judged the message comes first. Otherwise the alert with the most reporters is named. */
 struct danger_alert alert_marks_find(struct alert_marks *marks,
                                      const struct message_record *record);
 

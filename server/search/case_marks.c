@@ -63,6 +63,17 @@ static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *w
     }
 }
 
+bool case_marks_has(const struct rpc_wave *wave, const struct case_mark *mark)
+{
+    struct arena arena = {0};
+    const bool has =
+        has_key(wave->harmful, case_marks_key(&arena, mark->serial, mark->mid, mark->sender)) ||
+        has_key(wave->harmful,
+                case_marks_key(&arena, mark->serial, mark->original_mid, mark->sender));
+    arena_release(&arena);
+    return has;
+}
+
 struct case_mark case_mark_of(const struct message_record *record)
 {
     return (struct case_mark){.serial = record->serial,

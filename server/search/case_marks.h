@@ -5,8 +5,7 @@
  * released, and otherwise in `harmful`. The newest case that has a message's key decides. Records are not changed, so
  * the mark also holds for archived mail, and ends when its case is deleted.
  *
- * A held message keeps its mark if it is released on the gateway, also under a new MID. If a contained search finds
- * only one group, with nothing held or released, its messages are marked without a tick.
+ * A held message keeps its mark if it is released on the gateway, also under a new MID.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -36,6 +35,9 @@ struct case_mark {
 
 /* Borrows from the record. */
 struct case_mark case_mark_of(const struct message_record *record);
+
+/* Whether this case has marked the message as phishing, whatever newer cases say. */
+bool case_marks_has(const struct rpc_wave *wave, const struct case_mark *mark);
 
 MUST_USE struct status case_marks_find(struct store *store, struct arena *arena,
                                        struct case_mark *marks, size_t count);

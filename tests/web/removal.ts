@@ -55,8 +55,7 @@ for (const language of ['en', 'ja'] as const) {
   await page.keyboard.press('Enter');
 
   await page.getByRole('button', { name: words.offer }).click();
-  assert.equal(await dialog.getByLabel(words.tick).isChecked(), false);
-  await dialog.getByLabel(words.tick).check();
+  assert.equal(await dialog.getByLabel(words.tick).isChecked(), true);
   await dialog.getByText(words.show).click();
   await dialog.getByText(words.doubt).waitFor();
   await dialog.getByLabel(words.reason).fill('Phishing');

@@ -219,6 +219,16 @@ static void advise_on_unticked(struct cli *cli, const struct contain_choice *cho
     }
 }
 
+static int explain_no_tick(struct cli *cli, const struct contain_choice *choice)
+{
+    const int printing =
+        print_outcomes(cli, choice, &(struct rpc_confirmed){0}, &(struct rpc_removal){0});
+    (void)fputs("muster: nothing is ticked, so nothing was done.\n"
+                "To choose a group, repeat the command with --group ID, or without --yes.\n",
+                stderr);
+    return printing != 0 ? printing : CLI_EXIT_WARNING;
+}
+
 /* ---- Acting ---- */
 
 /* Returns the exit code of the whole containment. */
@@ -349,6 +359,9 @@ int cmd_contain(struct cli *cli, struct rpc_wave_query query)
     }
     if (cli_has(cli, "--check")) {
         return print_outcomes(cli, &choice, &(struct rpc_confirmed){0}, &(struct rpc_removal){0});
+    }
+    if (cli_has(cli, "--yes") && choice.decision.needs_tick) {
+        return explain_no_tick(cli, &choice);
     }
     return contain_question_ask(cli, &choice, &exit_code) ? submit_choice(cli, &choice, query)
                                                           : exit_code;

@@ -119,6 +119,8 @@ struct rpc_decision {
     uint64_t left_count;
     /* An item deletes mail, so the web interface needs the password. */
     bool deletes;
+    /* Nothing is ticked or left, and the choice does not ask for just a case. Only a person can go on from here. */
+    bool needs_tick;
     /* Held copies or blocks remain even if every item succeeds. */
     bool partial;
     union decision_warnings warnings;

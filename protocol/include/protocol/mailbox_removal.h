@@ -48,8 +48,6 @@ CODEC_LIST_OF(group_mailboxes, struct rpc_group_mailboxes);
 struct rpc_plan_mailboxes {
     /* Microsoft 365 is connected, and the caller may act. Otherwise `groups` is empty. */
     bool offered;
-    /* The search finds one group, with nothing held or released. That group needs no tick of its own. */
-    bool takes_all;
     /* One for each of the plan's groups. */
     union group_mailboxes groups;
 };

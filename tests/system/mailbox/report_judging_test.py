@@ -158,7 +158,7 @@ def test_verdicts_and_the_warning_at_a_release(world: World) -> None:
 
     def verdicts() -> dict[int, str]:
         return {one["number"]: one.get("verdict", "") for one in node.call("alert.list", {"done": True})["alerts"]}
-    warning = "reported as suspicious, and alert 1 is still open"
+    warning = "reported as suspicious (alert 1)"
     contains(ask(11)["danger"]["text"], warning)
     check("danger" not in ask(13), "other mail has no warning")
     for words in ("alert", "show", "4"), ("delivery", "requests"), ("delivery", "search", "u12@corp.example"):
@@ -181,7 +181,8 @@ def test_verdicts_and_the_warning_at_a_release(world: World) -> None:
     node.muster("alert", "done", "1", "--verdict", "phishing")
     node.muster("alert", "done", "2")
     check_equal("verdicts", verdicts(), {1: "phishing", 2: "", 3: "harmless"})
-    contains(node.muster("alert", "show", "4"), "Known phishing: do not open (alert 1)")
+    wait_for("the held copies are judged",
+             lambda: "Known phishing: do not open (alert 1)" in node.muster("alert", "show", "4"))
     with pytest.raises(RpcError, match="cannot be requested"):
         ask(12)
 

@@ -634,7 +634,7 @@ def test_more_blocks_than_are_offered(site: Site) -> None:
                              for mid in range(300, 326)))
     plan = site.contain("domain:lots.example", "--block", "sender", *ACT, expect=EXIT_LEFT)["plan"]
     check_equal("what is offered", (sum(one["suggested"] for one in plan["blocks"]), plan["more_blocks"],
-                                    plan["more_telling"]), (25, ["email", "url"], True))
+                                    plan["more_telling"]), (0, ["email", "url"], True))
     contains(site.node.muster("case", "contain", "domain:lots.example", "--reason", "why", expect=EXIT_USAGE),
              "more envelope senders than", "more links than")
     site.contain("domain:lots.example", "--block", "domain", *ACT)
@@ -658,7 +658,7 @@ def test_a_large_wave_is_counted_whole(site: Site) -> None:
                     "recipients": [f"{side}{mid}@corp.example" for side in "ab"]}
                    for mid in range(first, first + 400)]
         site.node.call("records.submit", {"feed": "test", "records": records})
-    case = site.contain("sender:all@big.example", "--block", "none", *ACT)["case"]
+    case = site.contain("sender:all@big.example", "--guessed", "--block", "none", *ACT)["case"]
     contains(site.node.muster("case", "report", case), "800 messages arrived", "1600 people received",
              "The case keeps only the first")
 

@@ -36,6 +36,8 @@ import { RemovalProgress, RemovalTick } from './removal';
 import { examplesOf } from './wave_facts';
 
 const EXPIRY_DAYS = [30, 90, 365, 0];
+/* "Remove from mailboxes" begins with that removal and nothing else. */
+const ONLY_REMOVAL: Choice = { held: 'keep', remove_delivered: true, has_block_types: true };
 
 interface ContainProps {
   /* The text of the search that finds the wave. */
@@ -44,7 +46,7 @@ interface ContainProps {
   until?: string | null | undefined;
   /* The reported mail, with which the others are compared. */
   message?: TriageMember;
-  /* An open case that plans its campaign again, for the mail that is still in mailboxes. */
+  /* An open case whose own mail is to be removed from the mailboxes. */
   again?: string;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
@@ -285,6 +287,7 @@ function useContainment({ search, since, until, message, guesses, observables, a
   /* As it was when the dialog opened. */
   const [query] = useState({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(until ? { until } : {}) },
+    ...(again ? { case: again, of_case: true } : {}),
     message,
     guesses,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
@@ -292,7 +295,7 @@ function useContainment({ search, since, until, message, guesses, observables, a
   useEffect(() => {
     call('case.plan', query, { reads: true }).then(
       plan => {
-        begin(plan);
+        begin(plan, again ? ONLY_REMOVAL : { held: 'delete' });
         file({ isNew: !again && !plan.contained?.case, title: plan.title });
       },
       error => setProblem(explain(error)),

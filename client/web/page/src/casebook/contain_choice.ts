@@ -70,7 +70,7 @@ export function useChoice(onError: (error: unknown) => void) {
   return {
     decided,
     wanted,
-    begin: (plan: WavePlan) => ask(plan, { held: 'delete', links_expire: true }),
+    begin: (plan: WavePlan, choice: Choice) => ask(plan, { ...choice, links_expire: true }),
     tick: (tick: Tick) => change({ ticks: [...(asked.current.ticks ?? []), tick] }),
     hold: (held: string) => change(held === 'release' ? { held, remove_delivered: false } : { held }),
     remove: (isOn: boolean) => change({ remove_delivered: isOn }),

@@ -162,7 +162,7 @@ function Group({ of, index, ...props }: ChoiceProps & { of: WaveGroup; index: nu
               <Examples name={t('contain_held_in')} texts={of.quarantines} />
               {located > 0 && <span class="dim">{word('contain_tick', choice.held ?? '')}</span>}
               {located === 0 && !!of.delivered && choice.held !== 'release' && (
-                <span class="dim">{t(decided.plan.mailboxes?.takes_all ? 'contain_marks' : 'contain_tick_marks')}</span>
+                <span class="dim">{t('contain_tick_marks')}</span>
               )}
             </div>
             <Exit of={of} isLeft={ticked < located || choice.held === 'keep'} />

@@ -5,6 +5,7 @@
  */
 import { useState } from 'preact/hooks';
 import { Contain } from '../casebook/contain';
+import { cluster } from '../live/cluster';
 import { type Reply, useSideReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -22,6 +23,8 @@ import { Failed } from './freshness';
 
 /* A longer group is folded, so that every kind stays in view. */
 const UNFOLDED_MAX = 5;
+/* Below this feature level, a leader may not know which mail is the case's. */
+const OWN_MAIL_LEVEL = 9;
 
 type Tick = (names: string[], undo: boolean) => Promise<void>;
 
@@ -58,7 +61,7 @@ function Item({ of, kind, tick }: { of: LeftItem; kind: string; tick: Tick }) {
 /* It stays while its dialog shows the result, although nothing may be open then. */
 function RemovalOffer({ left, reply }: { left: CaseLeft; reply: Reply<CaseLeft> }) {
   const isConnected = useSideReply('m365.status', {}).value?.connected;
-  return isConnected ? (
+  return isConnected && (cluster.value?.level ?? 0) >= OWN_MAIL_LEVEL ? (
     <Contain
       search={left.search ?? ''}
       since={left.since}
