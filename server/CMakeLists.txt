@@ -265,6 +265,7 @@ add_room(server
         reports/search_refused.c
         reports/search_reply_to.c
         reports/search_select.c
+        campaign/alert_copies.c
         campaign/case_campaign.c
         campaign/case_remains.c
         campaign/judgement_recorder.c

@@ -155,9 +155,7 @@ static void tick_as_planned(const struct decider *decider)
     }
     for (size_t i = 0; i < decider->plan->groups.count; i++) {
         const struct rpc_wave_group *group = &decider->groups[i];
-        decider->is_group_ticked[i] =
-            group->ticked || (takes_all && !group->nearby) ||
-            (decider->choice->remove_delivered && decider->plan->mailboxes.takes_all);
+        decider->is_group_ticked[i] = group->ticked || (takes_all && !group->nearby);
         if (decider->held == HELD_RELEASE && group->ticked_for_release) {
             tick_group(decider, i, true);
         }
@@ -432,6 +430,8 @@ static void judge_remainder(const struct decider *decider)
     out->partial |= (plan->more_telling || is_undecided) && !decider->choice->has_block_types &&
                     decider->held != HELD_RELEASE;
     out->partial |= decider->held != HELD_KEEP && (out->left_count > 0 || plan->more_copies);
+    out->needs_tick = out->items.count + out->group_ids.count + out->left.count == 0 &&
+                      !(decider->held == HELD_KEEP && decider->choice->has_block_types);
 }
 
 /* A tick of a single held copy does not reach the delivered copies of its group. */
@@ -445,7 +445,7 @@ static void decide_removal(const struct decider *decider)
     for (size_t i = 0;
          i < offer->groups.count && i < out->groups.count && decider->held != HELD_RELEASE; i++) {
         const struct rpc_group_mailboxes *group = &offer->groups.items[i];
-        if (!decider->is_group_ticked[i] && (removes || !offer->takes_all)) {
+        if (!decider->is_group_ticked[i]) {
             other_count += decider->groups[i].nearby ? 0 : group->count;
             continue;
         }

@@ -122,6 +122,7 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_query, 9, has_left, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_query, 10, groups, CODEC_TEXTS, WAVE_GROUPS_MAX),
     CODEC_OPTIONAL(struct rpc_wave_query, 11, releases, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_query, 12, of_case, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 

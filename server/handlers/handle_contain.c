@@ -18,6 +18,7 @@
 #include "campaign/wave_case.h"
 #include "campaign/wave_groups.h"
 #include "campaign/wave_mailboxes.h"
+#include "campaign/wave_past.h"
 #include "case_view.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/groups.h"
@@ -29,7 +30,6 @@
 #include "node/view_text.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/methods.h"
-#include "protocol/observable_table.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
 #include "reports/report_read.h"
@@ -57,6 +57,8 @@ struct containing {
     struct rpc_case_new opening;
     /* The same in their one form: struct observable. */
     struct codec_list observables;
+    /* With the query's `of_case`: the wave that this case keeps. */
+    struct rpc_wave kept;
     struct codec_list entries; /* struct appliance_entry */
     struct codec_list held;    /* struct held_message */
     /* So many of `held` are in the wave. Those of nearby mail follow. */
@@ -96,27 +98,6 @@ struct wave_job {
 
 /* ---- The question ---- */
 
-static void take_from_term(const struct search_term *term, struct codec_list *out)
-{
-    for (size_t i = 0; !term->excludes && i < term->count; i++) {
-        const char *type = observable_type_of_choice(term->choices[i]);
-        if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
-            ((struct record_observable *)out->items)[out->count++] =
-                (struct record_observable){.type = slice_of(type), .value = term->choices[i].text};
-        }
-    }
-}
-
-static struct codec_list take_from_search(struct arena *arena, const struct search_terms *terms)
-{
-    struct codec_list taken = {
-        .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
-    for (size_t i = 0; i < terms->count; i++) {
-        take_from_term(&terms->items[i], &taken);
-    }
-    return taken;
-}
-
 static bool asks_for_something(const struct search_terms *terms)
 {
     for (size_t i = 0; i < terms->count; i++) {
@@ -125,6 +106,21 @@ static bool asks_for_something(const struct search_terms *terms)
         }
     }
     return false;
+}
+
+/* `*out` is untouched if the case has no wave, and `*stored` is then empty. */
+static struct status read_kept(struct call *call, uint64_t *id, struct slice *stored,
+                               struct rpc_wave *out)
+{
+    const struct containing *containing = call->state;
+    struct status status = case_find(call, containing->query.casebook, id);
+    if (!failed(status)) {
+        status = store_case_wave(call->daemon->store, &call->arena, *id, stored);
+    }
+    if (failed(status) || stored->size == 0) {
+        return status;
+    }
+    return codec_decode(&rpc_wave_codec, CODEC_TAGS, *stored, &call->arena, out);
 }
 
 static struct status read_question(struct call *call, struct containing *containing)
@@ -143,9 +139,13 @@ static struct status read_question(struct call *call, struct containing *contain
                                                 .current = true,
                                                 .request_id = query->request_id};
     if (query->observables.count == 0) {
-        containing->opening.observables = take_from_search(&call->arena, &containing->search.terms);
+        containing->opening.observables =
+            wave_past_list_named(&call->arena, &containing->search.terms);
     }
     status = case_check(call, &containing->opening, &containing->observables);
+    if (!failed(status) && query->of_case) {
+        status = read_kept(call, &(uint64_t){0}, &(struct slice){0}, &containing->kept);
+    }
     if (!failed(status)) {
         status = store_entries(call->daemon->store, &call->arena, &view);
         containing->entries = view.entries;
@@ -276,13 +276,7 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
                            .audit_seen = store_audit_last(call->daemon->store)};
     struct rpc_wave kept = *wave;
     struct buffer merged = {0};
-    struct status status = case_find(call, containing->query.casebook, &add.casebook);
-    if (!failed(status)) {
-        status = store_case_wave(call->daemon->store, &call->arena, add.casebook, &add.wave);
-    }
-    if (!failed(status) && add.wave.size > 0) {
-        status = codec_decode(&rpc_wave_codec, CODEC_TAGS, add.wave, &call->arena, &kept);
-    }
+    struct status status = read_kept(call, &add.casebook, &add.wave, &kept);
     if (failed(status)) {
         return status;
     }
@@ -674,14 +668,19 @@ static void work_out_plan(struct wave_job *job)
     struct wave_model model = {.observables = containing->observables,
                                .since_ms = period.from_ms != 0 ? period.from_ms
                                                                : job->reading.wave.first_ms,
-                               .is_of_search = !is_triaged(containing)};
+                               .is_of_search = !is_triaged(containing),
+                               .is_of_case = containing->query.of_case};
     wave_model_take_guesses(&model, containing->query.guesses);
-    wave_read_nearby(&job->report, message->nearby, period, &job->reading);
+    wave_read_nearby(&job->report,
+                     model.is_of_case ? containing->kept.more_searches : message->nearby, period,
+                     &job->reading);
+    if (model.is_of_case) {
+        wave_case_mark_own(&job->report, &containing->kept, &job->reading);
+    }
     wave_case_mark(&job->report, &job->reading);
     job->groups = wave_groups_make(&job->report, &job->reading, message, &model);
     if (!job->is_plan) {
-        job->chosen = wave_case_list_chosen(&job->report.arena, &job->reading, job->groups,
-                                            &containing->query);
+        job->chosen = wave_case_list_chosen(&job->report.arena, &job->reading, &containing->query);
         if (containing->removal != NULL) {
             wave_mailboxes_choose(&job->report, &job->reading, &containing->query, &job->removal);
         }
@@ -690,7 +689,6 @@ static void work_out_plan(struct wave_job *job)
     if (containing->offers_removal) {
         job->mailboxes = wave_mailboxes_offer(&job->report, &job->reading, job->groups);
     }
-    job->mailboxes.takes_all = wave_case_takes_all(&job->reading, job->groups);
     job->casebook = wave_case_find(&job->report, message);
     job->offer = wave_blocks(&job->report, &job->reading, &model);
     wave_case_mark_blocks(&job->report, job->casebook, job->offer.blocks);

@@ -161,6 +161,8 @@ struct rpc_wave_query {
     /* With `has_left`, texts: the `id` of each ticked group; and whether the ticks are for a release. */
     struct codec_list groups;
     bool releases;
+    /* The plan ticks the mail that `casebook` has marked as phishing, and no other. Give the case's search. */
+    bool of_case;
 };
 extern const struct codec rpc_wave_query_codec;
 
@@ -224,9 +226,9 @@ struct rpc_wave_group {
     /* A digest of what its messages share, so the next plan has it too. */
     struct slice id;
     bool ticked;
-    /* The group lacks its tick only because some of it was released, which does not speak against another release. */
+    /* The group has no tick, but all held mail that a search finds. A release needs no evidence against it. */
     bool ticked_for_release;
-    /* The group lacks its tick because the search finds several groups with held mail. */
+    /* The group lacks its tick because the search finds several groups. */
     bool needs_choice;
     /* It has the reported mail. */
     bool reported;

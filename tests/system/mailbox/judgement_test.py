@@ -51,9 +51,6 @@ def test_a_verdict_of_phishing_counts_until_it_is_withdrawn(world: World) -> Non
     check_equal("it does not find the analyst's own", alert["count"], 1)
     contains(node.muster("alert", "done", str(alert["number"]), "--verdict", "phishing"), "only reported mail")
 
-    plan = world.muster(node, "case", "contain", "mid:3", "--check")[2]
-    contains(plan, "it is marked as known phishing, also without a tick")
-
 
 def test_a_contained_campaign_counts_also_under_a_new_leader(world: World) -> None:
     """It has more messages than one step of the recorder takes."""

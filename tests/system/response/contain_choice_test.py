@@ -168,8 +168,10 @@ def test_a_hang_up_stops_nothing(campaign: Campaign) -> None:
 
 
 def contain_search(campaign: Campaign, search: str, *options: str, expect: int = 0) -> dict:
-    return json.loads(campaign.node.muster("case", "contain", search, "--reason", "Phishing", "--yes", "-o", "json",
-                                           *options, expect=expect))
+    code, out, err = campaign.world.muster(campaign.node, "case", "contain", search, "--reason", "Phishing", "--yes",
+                                           "-o", "json", *options)
+    check_equal(f"the exit code of {search} {options}: {err}{out}", code, expect)
+    return json.loads(out)
 
 
 def release(campaign: Campaign, mid: int) -> None:
@@ -182,10 +184,11 @@ def test_a_search_with_several_groups_ticks_none(campaign: Campaign) -> None:
     search = f"sender:{SENDER}"
     groups = {one["subjects"][0]: one["id"] for one in contain_search(campaign, search, "--check")["plan"]["groups"]}
     said = campaign.node.muster("case", "contain", search, "--reason", "Phishing", "--yes", expect=EXIT_LEFT)
-    contains(said, f"group {groups[BAIT]}, 3 held", f"group {groups[HONEST]}, 2 held", "--group ID --case 1",
+    contains(said, f"3 held (ID {groups[BAIT]})", f"2 held (ID {groups[HONEST]})", "nothing was done", "--group ID",
              "a tick deletes")
     contain_search(campaign, search, "--held", "keep", expect=EXIT_LEFT)
     check_equal("deleted", campaign.deleted(), [])
+    check_equal("the cases", campaign.node.call("case.list").get("cases", []), [])
     contain_search(campaign, search, "--group", groups[BAIT], expect=EXIT_LEFT)
     contain_search(campaign, search, expect=EXIT_LEFT)
     check_equal("the group that was passed over stays", campaign.deleted(), [11, 12, 13])
@@ -214,8 +217,21 @@ def test_a_release_counts_outside_the_search(campaign: Campaign, how: str, delet
         Feed(campaign.node).mail("MX1", f'MID 21 released from quarantine "Policy" ({how}) t=9\n'
                                  f"MID 21 released from all quarantines\n{DELIVERED.format(mid=21)}\n"
                                  "Message finished MID 21 done\n", START_S + 600)
-    done = contain_search(campaign, "to:user22@corp.example", expect=0 if deleted else EXIT_LEFT)
+    done = contain_search(campaign, f"url:{LINKS[HONEST]} to:user22@corp.example", "--since", "6d",
+                          expect=0 if deleted else EXIT_LEFT)
     check_equal("deleted, and the reason", (campaign.deleted(), "group_released" in str(done)), (deleted, not deleted))
+
+
+def test_a_known_sender_needs_evidence(campaign: Campaign) -> None:
+    """The sender's first message was delivered. Its held mail has a new link, which counts only if it is named."""
+    done = contain_search(campaign, f'subject:"{HONEST}"', expect=EXIT_LEFT)
+    check_equal("the reason", done["plan"]["groups"][0]["differences"][-1]["code"], "group_known_sender")
+    check_equal("a known sender", (done["case"], campaign.deleted()), ("", []))
+    virus = lines(30, "user30", "MID 30 antivirus positive 'Troj/A'\n" + DELIVERED, link=LINK, subject="Scan")
+    Feed(campaign.node).mail("MX1", virus, START_S + 900)
+    check(contain_search(campaign, "subject:Scan", "--check")["plan"]["groups"][0]["ticked"], "a threat is ticked")
+    contain_search(campaign, f"url:{LINKS[HONEST]}")
+    check_equal("a new link", campaign.deleted(), [21, 22])
 
 
 def test_a_search_releases_the_rest(campaign: Campaign) -> None:
