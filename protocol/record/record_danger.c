@@ -10,6 +10,7 @@
 #include "catalogue/containment.h"
 #include "catalogue/message_actions.h"
 #include "protocol/delivery.h"
+#include "protocol/record_judgement.h"
 
 static bool says(struct slice verdict, const char *words)
 {
@@ -43,15 +44,17 @@ enum danger_verdict danger_verdict_of(const struct message_record *message)
     return record_is_harmful(message) ? DANGER_THREAT : DANGER_NONE;
 }
 
-bool danger_bars_batch(struct danger danger)
+struct danger danger_of_record(const struct message_record *message, struct slice casebook)
 {
-    return danger.verdict >= DANGER_UNCLEAR;
+    return (struct danger){.verdict = danger_verdict_of(message),
+                           .casebook = casebook,
+                           .is_judged = record_judgement(message) != NULL};
 }
 
 /* A quarantine such as Outbreak holds much honest mail, so a mere suspicion is left to the operator. */
 bool danger_bars_request(struct danger danger)
 {
-    return danger.verdict == DANGER_MALWARE || danger.casebook.size > 0 || danger.alert.is_phishing;
+    return danger.verdict == DANGER_MALWARE || danger_is_phishing(danger);
 }
 
 struct coded danger_warning(struct arena *arena, struct danger danger)
@@ -59,17 +62,26 @@ struct coded danger_warning(struct arena *arena, struct danger danger)
     const struct coded_draft *const drafts[] = {[DANGER_THREAT] = CODED_DANGER_THREAT(),
                                                 [DANGER_UNCLEAR] = CODED_DANGER_UNCLEAR(),
                                                 [DANGER_MALWARE] = CODED_DANGER_MALWARE()};
-    const struct coded_draft *verdict = drafts[danger.verdict];
-    if (danger.casebook.size == 0 && danger.alert.number != 0) {
-        const struct coded_draft *alert = danger.alert.is_phishing
-                                              ? CODED_DANGER_JUDGED(danger.alert.number)
-                                              : CODED_DANGER_REPORTED(danger.alert.number);
-        return coded_make(arena, verdict != NULL ? CODED_DANGER_IN_ALERT(verdict, alert) : alert);
+    /* "Known phishing" says more than "a threat". */
+    const bool is_implied = danger.verdict == DANGER_THREAT && danger_is_phishing(danger);
+    const struct coded_draft *verdict = is_implied ? NULL : drafts[danger.verdict];
+    if (danger.casebook.size > 0) {
+        return coded_make(arena, verdict != NULL ? CODED_DANGER_IN_CASE(verdict, danger.casebook)
+                                                 : CODED_MESSAGE_CONTAINED(danger.casebook));
     }
-    if (danger.casebook.size == 0) {
-        return verdict != NULL ? coded_make(arena, verdict) : (struct coded){0};
+    const struct {
+        bool applies;
+        const struct coded_draft *phrase;
+    } more[] = {{danger.alert.is_phishing, CODED_DANGER_JUDGED(danger.alert.number)},
+                {danger.is_judged, CODED_DANGER_PHISHING()},
+                {danger.alert.number != 0, CODED_DANGER_REPORTED(danger.alert.number)},
+                {danger.is_unchecked, CODED_DANGER_UNJUDGED()}};
+    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
+        if (more[i].applies) {
+            return coded_make(arena, verdict != NULL
+                                         ? CODED_DANGER_IN_ALERT(verdict, more[i].phrase)
+                                         : more[i].phrase);
+        }
     }
-    return coded_make(arena, danger_bars_batch(danger)
-                                 ? CODED_DANGER_IN_CASE(verdict, danger.casebook)
-                                 : CODED_MESSAGE_CONTAINED(danger.casebook));
+    return verdict != NULL ? coded_make(arena, verdict) : (struct coded){0};
 }

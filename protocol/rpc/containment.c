@@ -67,7 +67,7 @@ static bool has_type(const struct rpc_choice *choice, struct slice type)
 
 static bool is_barred(const struct decider *decider, const struct rpc_held_copy *copy)
 {
-    return copy->malware && decider->held == HELD_RELEASE;
+    return (copy->barred || copy->malware) && decider->held == HELD_RELEASE;
 }
 
 static void init_copy(struct decider *decider, size_t index)
@@ -195,12 +195,6 @@ static bool stays_held(const struct decider *decider, size_t index)
 {
     return decider->held == HELD_RELEASE && decider->out->copies.items[index].ticked &&
            decider->copies[index].copy->also_in.size > 0;
-}
-
-static bool releases_danger(const struct decider *decider, size_t index)
-{
-    return decider->held == HELD_RELEASE && decider->out->copies.items[index].ticked &&
-           decider->copies[index].copy->danger.code.size > 0;
 }
 
 static struct coded explain_copy(const struct decider *decider, size_t index)
@@ -341,6 +335,22 @@ static void list_items(const struct decider *decider, uint64_t now_ms)
     }
 }
 
+/* A release calls its groups harmless, which takes "known phishing" off their mail. The same command would then release
+ * that mail at its second run, so a group with a barred copy counts only if a person has ticked it. */
+static bool is_group_chosen(const struct decider *decider, size_t group)
+{
+    const union tick_list ticks = decider->choice->ticks;
+    bool is_chosen = true;
+    for (size_t i = 0; i < decider->out->copies.count; i++) {
+        is_chosen &=
+            decider->copies[i].group != group || !is_barred(decider, decider->copies[i].copy);
+    }
+    for (size_t i = 0; i < ticks.count; i++) {
+        is_chosen |= slice_is(ticks.items[i].what, "group") && ticks.items[i].index == group;
+    }
+    return is_chosen && decider->is_group_ticked[group];
+}
+
 /* No later plan ticks what the person has unticked, or has passed over while acting on other things. */
 static void list_left(const struct decider *decider)
 {
@@ -364,7 +374,7 @@ static void list_left(const struct decider *decider)
     }
     out->group_ids.items = arena_alloc(decider->arena, out->groups.count, sizeof *keys);
     for (size_t i = 0; i < out->groups.count; i++) {
-        if (decider->is_group_ticked[i]) {
+        if (is_group_chosen(decider, i)) {
             out->group_ids.items[out->group_ids.count++] = decider->groups[i].id;
         }
     }
@@ -392,13 +402,6 @@ static size_t count_staying(const struct decider *decider, struct slice quaranti
 static void warn_of_releases(const struct decider *decider)
 {
     const size_t count = decider->out->copies.count;
-    size_t danger_count = 0;
-    for (size_t i = 0; i < count; i++) {
-        danger_count += releases_danger(decider, i);
-    }
-    if (danger_count > 0) {
-        warn(decider, CODED_CHOICE_RELEASES_DANGER(danger_count));
-    }
     for (size_t i = 0; i < count; i++) {
         const struct slice other = decider->copies[i].copy->also_in;
         if (stays_held(decider, i) && count_staying(decider, other, i) == 0) {

@@ -74,6 +74,7 @@ static const struct codec_field message_fields[] = {
     CODEC_OPTIONAL(struct rpc_quarantine_message, 14, from_header, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 15, exit_ms, CODEC_U64, UINT64_MAX),
     DANGER_FIELD(struct rpc_quarantine_message, 16),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 17, barred, CODEC_BOOL, 1),
 };
 const struct codec rpc_quarantine_message_codec =
     CODEC(struct rpc_quarantine_message, "quarantine_message", message_fields);
@@ -96,6 +97,7 @@ static const struct codec_field act_fields[] = {
     CODEC_OPTIONAL(struct rpc_quarantine_act, 4, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
     CODEC_FIELD(struct rpc_quarantine_act, 5, generation, CODEC_U64, UINT64_MAX),
     CASE_OPTIONAL(struct rpc_quarantine_act, 6),
+    CODEC_OPTIONAL(struct rpc_quarantine_act, 7, false_positive, CODEC_BOOL, 1),
 };
 const struct codec rpc_quarantine_act_codec =
     CODEC(struct rpc_quarantine_act, "quarantine_act", act_fields);

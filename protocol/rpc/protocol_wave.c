@@ -152,6 +152,7 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 24, malware, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 25, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     DANGER_FIELD(struct rpc_held_copy, 26),
+    CODEC_OPTIONAL(struct rpc_held_copy, 27, barred, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 30, exit_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 31, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };

@@ -141,11 +141,9 @@ static struct status on_judged(struct call *call, const struct held_danger *judg
     const struct rpc_remedy_item *items = state->in.items.items;
     struct remedy_ask *all = state->batch.items.items;
     for (size_t i = 0; i < state->batch.items.count; i++) {
-        if (remedy_row(all[i].remedy)->delivers && danger_bars_batch(judged[i].danger)) {
-            return refuse_item(call, i, fail_as(STATUS_REFUSED, CODED_DANGER_IN_BATCH()));
-        }
-        if (remedy_row(all[i].remedy)->delivers && judged[i].is_unjudged) {
-            return refuse_item(call, i, fail_as(STATUS_REFUSED, CODED_DANGER_UNJUDGED()));
+        const struct status status = held_dangers_check(judged[i].danger, true, slice_of(""));
+        if (remedy_row(all[i].remedy)->delivers && failed(status)) {
+            return refuse_item(call, i, status);
         }
         correct_spam(call, &items[i], &judged[i].logged, &all[i]);
         remedy_name_danger(&call->arena, judged[i].danger, &all[i]);

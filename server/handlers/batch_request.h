@@ -3,8 +3,8 @@
  *
  *     asked before? ─► each item valid? ─► the copies are judged ─► `checked` ─► batch_request_propose()
  *
- * One wrong item refuses the whole batch, and so does a release of malware. The `state` of such a call begins with
- * struct batch_request.
+ * One wrong item refuses the whole batch, and so does a release of dangerous mail. The `state` of such a call begins
+ * with struct batch_request.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

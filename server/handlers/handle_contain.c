@@ -23,6 +23,7 @@
 #include "catalogue/groups.h"
 #include "contained.h"
 #include "handlers.h"
+#include "held_dangers.h"
 #include "https/reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -391,6 +392,32 @@ static void on_copies(struct call *call, struct codec_list copies)
     }
 }
 
+static struct status on_judged(struct call *call, const struct held_danger *judged)
+{
+    const struct containing *containing = call->state;
+    struct held_message *held = containing->held.items;
+    for (size_t i = 0; i < containing->held.count; i++) {
+        held[i].logged.malware = judged[i].danger.verdict >= DANGER_UNCLEAR;
+        held[i].logged.barred = danger_bars_release(judged[i].danger);
+        held[i].logged.danger = danger_warning(&call->arena, judged[i].danger);
+    }
+    held_copies_find(call, (struct codec_list){held, containing->held_in_wave}, on_copies);
+    return OK;
+}
+
+static struct status judge_held(struct call *call)
+{
+    const struct containing *containing = call->state;
+    const struct held_message *held = containing->held.items;
+    struct action_view *copies = arena_alloc(&call->arena, containing->held.count, sizeof *copies);
+    for (size_t i = 0; i < containing->held.count; i++) {
+        const struct rpc_wave_message *message = held[i].message;
+        copies[i] = held_dangers_copy_of_logged(&call->arena, message->serial, message->mid,
+                                                message->sender, held[i].recipient, message->at_ms);
+    }
+    return held_dangers_judge(call, copies, containing->held.count, on_judged);
+}
+
 static struct status on_own_domains(struct call *call, const struct rpc_own_domains *own)
 {
     struct containing *containing = call->state;
@@ -417,9 +444,7 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
                                  &blocks[i]);
         }
     }
-    held_copies_find(call, (struct codec_list){containing->held.items, containing->held_in_wave},
-                     on_copies);
-    return OK;
+    return judge_held(call);
 }
 
 struct holding {
@@ -485,8 +510,7 @@ static size_t measure_copy(const struct held_message *held)
 {
     return COPY_SIZE + 2 * held->recipient.size + 3 * held->message->sender.size +
            held->message->subject.size + held->logged.other_header.size +
-           measure(held->logged.links) + measure(held->logged.files) +
-           (held->logged.danger.code.size > 0 ? DANGER_SIZE_MAX : 0);
+           measure(held->logged.links) + measure(held->logged.files) + DANGER_SIZE_MAX;
 }
 
 /* The spam quarantine may keep a copy for each recipient; the others keep the message. */
@@ -550,8 +574,6 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                    .file_count = member->files.count,
                                    .group = arena_copy(holding->arena, member->group),
                                    .key = arena_copy(holding->arena, member->key),
-                                   .malware = danger_bars_batch(member->danger),
-                                   .danger = danger_warning(holding->arena, member->danger),
                                    .unlike = !member->is_ticked};
     if (logged.unlike) {
         logged.other_header = arena_copy(holding->arena, member->other_header);

@@ -243,6 +243,7 @@ static struct status reply_messages(struct call *call, const struct held_danger 
     struct rpc_quarantine_message *messages = view->messages.items;
     for (size_t i = 0; i < view->messages.count; i++) {
         messages[i].danger = danger_warning(&call->arena, judged[i].danger);
+        messages[i].barred = danger_bars_release(judged[i].danger);
     }
     return call_reply(call, view);
 }
@@ -393,7 +394,11 @@ static struct status ask_for_release(struct call *call, const struct held_danger
     struct act_state *state = call->state;
     state->request.danger = danger_warning(&call->arena, judged->danger);
     remedy_name_danger(&call->arena, judged->danger, &state->remedy);
-    return action_request_remedy(call, &state->remedy);
+    const struct status status =
+        held_dangers_check(judged->danger, false,
+                           state->params.false_positive ? state->remedy.ask.title : slice_of(""));
+    return failed(status) ? call_fail_unchanged(call, status)
+                          : action_request_remedy(call, &state->remedy);
 }
 
 static struct status ask_for_act(struct held_search *search, const struct quarantine_row *row)

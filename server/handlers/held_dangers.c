@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/containment.h"
+#include "email_danger.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "response/remedy_form.h"
@@ -38,21 +39,29 @@ struct action_view held_dangers_copy_of(const struct remedy_ask *remedy)
                                 .search = remedy->search};
 }
 
-struct action_view held_dangers_copy_of_request(struct arena *arena, const struct alert_view *alert)
+struct action_view held_dangers_copy_of_logged(struct arena *arena, struct slice serial,
+                                               uint64_t mid, struct slice sender,
+                                               struct slice recipient, uint64_t start_ms)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
+    /* Naming any quarantine makes the MID and the envelope sender count. */
+    return (struct action_view){.at_ms = clock_now_ms(),
+                                .value = arena_copy(arena, remedy_sender(sender, room)),
+                                .quarantine = slice_of("any"),
+                                .gateway_mid = mid,
+                                .serial = serial,
+                                .recipient = recipient,
+                                .received_ms = start_ms};
+}
+
+struct action_view held_dangers_copy_of_request(struct arena *arena, const struct alert_view *alert)
+{
     if (alert->finding.kind != ALERT_RELEASE || alert->release.outcome != RELEASE_HELD) {
         return (struct action_view){0};
     }
-    /* A request has the MID and the envelope sender from the log. Naming any quarantine makes those two count. */
-    return (struct action_view){.at_ms = clock_now_ms(),
-                                .value =
-                                    arena_copy(arena, remedy_sender(alert->finding.value, room)),
-                                .quarantine = slice_of("any"),
-                                .gateway_mid = alert->release.mid,
-                                .serial = alert->release.serial,
-                                .recipient = alert->release.recipient,
-                                .received_ms = alert->finding.first_ms};
+    return held_dangers_copy_of_logged(arena, alert->release.serial, alert->release.mid,
+                                       alert->finding.value, alert->release.recipient,
+                                       alert->finding.first_ms);
 }
 
 static bool is_empty(const struct action_view *copy)
@@ -80,10 +89,35 @@ static void judge_unlogged(const struct read_job *job, const struct action_view 
     const bool lacks_key =
         copy->quarantine.size == 0 && (copy->serial.size == 0 || copy->gateway_host.size > 0) &&
         !slice_has(copy->recipient, "@") && !slice_has(copy->search.recipient, "@");
-    out->is_unjudged = lacks_key || failed(job->reach.status);
+    out->danger.is_unchecked = lacks_key || failed(job->reach.status);
     if (slice_is_caseless(copy->quarantine, "Virus")) {
         out->danger.verdict = DANGER_UNCLEAR;
     }
+}
+
+static bool is_same_message(const struct message_record *one, const struct message_record *other)
+{
+    return other != NULL && one->mid == other->mid && one->start_ms == other->start_ms &&
+           slice_equal(one->serial, other->serial);
+}
+
+/* `before` is the copy that was judged last, or NULL. Spam has a copy for each recipient, and its email is read once. */
+static struct status judge_copy(struct read_job *job, const struct action_view *copy,
+                                const struct held_danger *before, struct held_danger *out)
+{
+    const struct status status = find_logged(job, *copy, &out->logged);
+    if (failed(status)) {
+        return status;
+    }
+    if (out->logged.record == NULL) {
+        judge_unlogged(job, copy, out);
+        return OK;
+    }
+    if (before != NULL && is_same_message(out->logged.record, before->logged.record)) {
+        out->danger = before->danger;
+        return OK;
+    }
+    return email_danger_read(job->store, &job->reach, out->logged.record, &out->danger);
 }
 
 static struct status judge(struct read_job *job)
@@ -91,33 +125,25 @@ static struct status judge(struct read_job *job)
     struct judging *judging = (struct judging *)job;
     struct held_danger *judged = arena_alloc(job->arena, judging->count, sizeof *judged);
     struct case_mark *marks = arena_alloc(job->arena, judging->count, sizeof *marks);
+    struct alert_marks alerts = {.store = job->store, .arena = job->arena};
     struct status status = OK;
+    judging->judged = judged;
     for (size_t i = 0; i < judging->count && !failed(status); i++) {
-        struct action_target *logged = &judged[i].logged;
         if (!is_empty(&judging->copies[i])) {
-            status = find_logged(job, judging->copies[i], logged);
+            status =
+                judge_copy(job, &judging->copies[i], i > 0 ? &judged[i - 1] : NULL, &judged[i]);
         }
-        marks[i] = (struct case_mark){.serial = logged->serial,
-                                      .mid = logged->mid,
-                                      .original_mid = logged->original_mid,
-                                      .sender = logged->sender,
-                                      .start_ms = logged->start_ms};
+        if (!failed(status) && judged[i].logged.record != NULL) {
+            marks[i] = case_mark_of(judged[i].logged.record);
+            judged[i].danger.alert = alert_marks_find(&alerts, judged[i].logged.record);
+        }
     }
     if (!failed(status)) {
         status = case_marks_find(job->store, job->arena, marks, judging->count);
     }
-    struct alert_marks alerts = {.store = job->store, .arena = job->arena};
-    for (size_t i = 0; i < judging->count && !failed(status); i++) {
-        judged[i].danger =
-            (struct danger){.verdict = judged[i].logged.verdict, .casebook = marks[i].casebook};
-        if (judged[i].logged.record != NULL) {
-            judged[i].danger.alert = alert_marks_find(&alerts, judged[i].logged.record);
-        }
-        if (!is_empty(&judging->copies[i]) && judged[i].logged.mid == 0) {
-            judge_unlogged(job, &judging->copies[i], &judged[i]);
-        }
+    for (size_t i = 0; i < judging->count; i++) {
+        judged[i].danger.casebook = marks[i].casebook;
     }
-    judging->judged = judged;
     return failed(status) ? status : alerts.status;
 }
 
@@ -136,19 +162,36 @@ static struct status on_judged(struct read_job *job)
     return judging->next(job->call, kept);
 }
 
+struct status held_dangers_check(struct danger danger, bool is_in_batch, struct slice title)
+{
+    if (!danger_bars_release(danger) || (!is_in_batch && remedy_names_danger(title, danger))) {
+        return OK;
+    }
+    if (is_in_batch) {
+        return fail_as(STATUS_REFUSED,
+                       danger_is_known(danger) ? CODED_DANGER_IN_BATCH() : CODED_DANGER_UNJUDGED());
+    }
+    struct arena arena = {0};
+    const struct coded warning = danger_warning(&arena, danger);
+    const struct status status = fail_as(STATUS_REFUSED, CODED_DANGER_IN_RELEASE(&warning));
+    arena_release(&arena);
+    return status;
+}
+
 struct status held_dangers_check_release(struct daemon *daemon, const struct action_view *copy)
 {
     struct arena arena = {0};
-    struct read_job job = {.store = daemon->store, .arena = &arena};
-    struct action_target logged;
-    const struct status status = find_logged(&job, *copy, &logged);
-    arena_release(&arena);
+    struct judging judging = {
+        .job = {.store = daemon->store, .arena = &arena}, .copies = copy, .count = 1};
+    struct status status = judge(&judging.job);
+    /* Nothing new is known of a message that the cluster lacks. It was judged with the archive when it was stored. */
     if (failed(status)) {
-        return fail_as(STATUS_REFUSED, CODED_DANGER_UNJUDGED());
+        status = fail_as(STATUS_REFUSED, CODED_DANGER_UNJUDGED());
+    } else if (judging.judged->logged.record != NULL) {
+        status = held_dangers_check(judging.judged->danger, copy->batch != 0, copy->title);
     }
-    return danger_bars_batch((struct danger){.verdict = logged.verdict})
-               ? fail_as(STATUS_REFUSED, CODED_DANGER_IN_BATCH())
-               : OK;
+    arena_release(&arena);
+    return status;
 }
 
 struct status held_dangers_judge(struct call *call, const struct action_view *copies, size_t count,

@@ -8,9 +8,23 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "file_conviction.h"
 #include "store/find_applied.h"
 
 #define PAGE_COUNT 16
+/* A logo stands beside much malware, and none of those scans convicts it. */
+#define SCAN_PAGES_MAX 4
+
+static struct status find_page(struct store *store, struct arena *arena, struct record_query *query,
+                               bool reads_applied, struct codec_list *out)
+{
+    uint64_t next = 0;
+    const struct status status =
+        reads_applied ? store_find_applied(store, arena, query, PAGE_COUNT, out, &next)
+                      : store_find(store, arena, query, PAGE_COUNT, out, &next);
+    query->before_sequence = next;
+    return status;
+}
 
 /* Verdict records have no key of their own, but the words of their verdict are indexed as a subject. */
 static struct status step(struct store *store, struct arena *arena, struct slice sha256,
@@ -18,7 +32,7 @@ static struct status step(struct store *store, struct arena *arena, struct slice
 {
     const bool is_malicious = search->state == WITHDRAWAL_SEEK_MALICIOUS;
     uint64_t *at_ms = is_malicious ? &search->found.malicious_ms : &search->found.withdrawn_ms;
-    const struct record_query query = {
+    struct record_query query = {
         .keys = {{RECORD_KEY_SHA256, sha256},
                  {RECORD_KEY_WORD, slice_of(is_malicious ? "malicious" : "retrospective")},
                  {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
@@ -27,10 +41,7 @@ static struct status step(struct store *store, struct arena *arena, struct slice
         .before_sequence = search->before_sequence,
     };
     struct codec_list page = {0};
-    uint64_t next = 0;
-    struct status status = reads_applied
-                               ? store_find_applied(store, arena, &query, PAGE_COUNT, &page, &next)
-                               : store_find(store, arena, &query, PAGE_COUNT, &page, &next);
+    struct status status = find_page(store, arena, &query, reads_applied, &page);
     const struct record_view *views = page.items;
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_record record;
@@ -43,8 +54,8 @@ static struct status step(struct store *store, struct arena *arena, struct slice
     if (failed(status)) {
         return status;
     }
-    search->before_sequence = next;
-    if (next == 0) {
+    search->before_sequence = query.before_sequence;
+    if (query.before_sequence == 0) {
         search->state = is_malicious || *at_ms == 0 ? WITHDRAWAL_KNOWN : WITHDRAWAL_SEEK_MALICIOUS;
     }
     return OK;
@@ -60,6 +71,57 @@ struct status file_withdrawal_step_applied(struct store *store, struct arena *ar
                                            struct slice sha256, struct withdrawal_search *search)
 {
     return step(store, arena, sha256, true, search);
+}
+
+/* The time of a scan that convicts the file, from `since_ms` on; `*at_ms` stays 0 if there is none. */
+static struct status find_scan(struct store *store, struct arena *arena, struct slice sha256,
+                               bool reads_applied, uint64_t since_ms, uint64_t *at_ms)
+{
+    struct record_query query = {
+        .keys = {{RECORD_KEY_SHA256, sha256}, {RECORD_KEY_VERDICT, slice_of(FILE_FINDING)}},
+        .key_count = 2,
+        .since_ms = since_ms};
+    struct status status = OK;
+    size_t page_count = 0;
+    do {
+        struct codec_list page = {0};
+        status = find_page(store, arena, &query, reads_applied, &page);
+        const struct record_view *views = page.items;
+        for (size_t i = 0; !failed(status) && i < page.count && *at_ms == 0; i++) {
+            struct message_record record;
+            status =
+                codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, arena, &record);
+            if (!failed(status) && record.start_ms >= since_ms &&
+                file_is_convicted(&record, sha256)) {
+                *at_ms = record.start_ms;
+            }
+        }
+    } while (!failed(status) && *at_ms == 0 && query.before_sequence != 0 &&
+             ++page_count < SCAN_PAGES_MAX);
+    return status;
+}
+
+struct status file_find_malicious(struct store *store, struct slice sha256, bool reads_applied,
+                                  uint64_t *at_ms)
+{
+    struct arena arena = {0};
+    struct withdrawal_search search = {0};
+    struct status status = OK;
+    while (!failed(status) && search.state != WITHDRAWAL_KNOWN) {
+        status = step(store, &arena, sha256, reads_applied, &search);
+    }
+    if (search.found.withdrawn_ms == 0) {
+        search.state = WITHDRAWAL_SEEK_MALICIOUS;
+    }
+    while (!failed(status) && search.state != WITHDRAWAL_KNOWN && search.found.malicious_ms == 0) {
+        status = step(store, &arena, sha256, reads_applied, &search);
+    }
+    *at_ms = file_withdrawal_holds(search.found) ? 0 : search.found.malicious_ms;
+    if (!failed(status) && *at_ms == 0) {
+        status = find_scan(store, &arena, sha256, reads_applied, search.found.withdrawn_ms, at_ms);
+    }
+    arena_release(&arena);
+    return status;
 }
 
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,

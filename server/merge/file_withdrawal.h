@@ -41,6 +41,11 @@ MUST_USE struct status file_withdrawal_step_applied(struct store *store, struct 
                                                     struct slice sha256,
                                                     struct withdrawal_search *search);
 
+/* `*at_ms` is when a verdict record or a scan has called the file malicious; 0 if none has, or if AMP has withdrawn that
+ * since. With `reads_applied`, only on the thread that applies. */
+MUST_USE struct status file_find_malicious(struct store *store, struct slice sha256,
+                                           bool reads_applied, uint64_t *at_ms);
+
 /* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds. */
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,
                                      char room[MESSAGE_TEXT_SIZE_MAX]);

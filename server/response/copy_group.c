@@ -35,7 +35,7 @@ struct copy {
     uint64_t mid;
     struct slice sender;
     struct quarantine_query query;
-    /* What upkeep/action_target.h needs of the action to find its logged message. */
+    /* Of remedy_keep_release(). */
     struct action_view action;
     /* A request whose answer nobody has may have named it. */
     bool is_in_doubt;
@@ -92,15 +92,7 @@ bool copy_group_add(struct copy_group *group, const struct action_view *action)
                           .is_disputed = coded_is(mark, CODE_REMEDY_COPY_UNCONFIRMED),
                           .exit_ms = coded_value_get(mark, "exit").at_ms,
                           .row_count = 1};
-    copy->action = (struct action_view){.at_ms = action->at_ms,
-                                        .value = copy->sender,
-                                        .quarantine = group->quarantine,
-                                        .mid = action->mid,
-                                        .gateway_mid = action->gateway_mid,
-                                        .gateway_host = arena_copy(arena, action->gateway_host),
-                                        .serial = arena_copy(arena, action->serial),
-                                        .search = {copy->query.sender, copy->query.recipient,
-                                                   copy->query.from_ms, copy->query.to_ms}};
+    copy->action = remedy_keep_release(arena, action);
     return true;
 }
 

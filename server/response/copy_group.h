@@ -10,7 +10,7 @@
  * mark tells of an error answer, or of a scheduled exit that has passed. One that is still held is watched for a while,
  * as a request may be under way. Then a deletion is sent again, and a release is unknown: twice might deliver twice.
  *
- * Just before a release is sent, each copy is judged again by its stored record. So a malware verdict that has arrived
+ * Just before a release is sent, each copy is judged again (handlers/held_dangers.h). So a verdict that has arrived
  * while the batch waited fails that copy alone.
  *
  * One request acts on up to 100 copies. A read that gets no answer or a server error is tried up to three times. When

@@ -91,6 +91,9 @@ struct remedy_job {
     uint64_t mid;
     /* Of the entry that held the message: at another gateway, `mid` is another message. */
     uint64_t generation;
+    /* Of a single release: the action of remedy_keep_release(), and what holds its texts. */
+    struct action_view release;
+    struct arena arena;
     /* Of the job, once it is decided. */
     struct status outcome;
     /* What must be said although it is done. */
@@ -103,6 +106,11 @@ static struct status act_on_message(struct remedy_job *job)
 {
     if (job->copies != NULL) {
         return copy_group_visit(job->copies, job->daemon, &job->visit);
+    }
+    const struct status status =
+        job->kind->delivers ? job->daemon->ops->check_release(job->daemon, &job->release) : OK;
+    if (failed(status)) {
+        return reason_as(STATUS_REFUSED, status);
     }
     return quarantine_act(&job->visit, job->ops->request, slice_of(job->quarantine), job->mid);
 }
@@ -380,6 +388,8 @@ static void describe_message(struct remedy_job *job, const struct action_view *a
         job->copies = copy_group_create(action, job->ops->request);
     } else if (action->number <= job->daemon->remedies->inherited) {
         job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_INHERITED());
+    } else if (job->kind->delivers) {
+        job->release = remedy_keep_release(&job->arena, action);
     }
 }
 
@@ -578,8 +588,9 @@ static void expire_next(struct daemon *daemon)
 
 static bool flush_for(const struct remedy_job *job)
 {
-    return job->copies == NULL || !copy_group_will_deliver(job->copies) ||
-           !failed(store_flush(job->daemon->store));
+    const bool will_deliver =
+        job->copies != NULL ? copy_group_will_deliver(job->copies) : job->kind->delivers;
+    return !will_deliver || !failed(store_flush(job->daemon->store));
 }
 
 static void step_jobs(struct daemon *daemon)
@@ -591,6 +602,7 @@ static void step_jobs(struct daemon *daemon)
         if (job->phase == JOB_OVER || (job->is_void && is_idle)) {
             *link = job->next;
             copy_group_destroy(job->copies);
+            arena_release(&job->arena);
             free(job);
             continue;
         }

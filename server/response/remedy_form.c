@@ -78,22 +78,62 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
                            (unsigned long long)remedy->mid, SLICE_ARG(mid), SLICE_ARG(quarantine))};
 }
 
+/* The ends of titles, the greatest danger first. */
+static const char *const despite[] = {" despite malware",          " despite an unclear verdict",
+                                      " despite known phishing",   " despite a threat verdict",
+                                      " despite unknown verdicts", " despite an open alert"};
+#define DESPITE_COUNT (sizeof despite / sizeof despite[0])
+
+/* An index of `despite`, or DESPITE_COUNT. */
+static size_t rank_danger(struct danger danger)
+{
+    const bool applies[DESPITE_COUNT] = {danger.verdict == DANGER_MALWARE,
+                                         danger.verdict == DANGER_UNCLEAR,
+                                         danger_is_phishing(danger),
+                                         danger.verdict == DANGER_THREAT,
+                                         danger.is_unchecked,
+                                         danger.alert.number != 0};
+    size_t rank = 0;
+    while (rank < DESPITE_COUNT && !applies[rank]) {
+        rank++;
+    }
+    return rank;
+}
+
 void remedy_name_danger(struct arena *arena, struct danger danger, struct remedy_ask *remedy)
 {
-    static const char *const verdicts[] = {[DANGER_THREAT] = "a threat verdict",
-                                           [DANGER_UNCLEAR] = "an unclear verdict",
-                                           [DANGER_MALWARE] = "malware"};
-    const char *words =
-        (danger.casebook.size > 0 || danger.alert.is_phishing) && !danger_bars_batch(danger)
-            ? "known phishing"
-            : verdicts[danger.verdict];
-    if (words == NULL && danger.alert.number != 0) {
-        words = "an open alert";
+    const size_t rank = rank_danger(danger);
+    if (remedy_row(remedy->remedy)->delivers && rank < DESPITE_COUNT) {
+        remedy->ask.title = view_text(arena, "%.*s%s", SLICE_ARG(remedy->ask.title), despite[rank]);
     }
-    if (remedy_row(remedy->remedy)->delivers && words != NULL) {
-        remedy->ask.title =
-            view_text(arena, "%.*s despite %s", SLICE_ARG(remedy->ask.title), words);
+}
+
+bool remedy_names_danger(struct slice title, struct danger danger)
+{
+    for (size_t i = 0; i <= rank_danger(danger) && i < DESPITE_COUNT; i++) {
+        if (slice_ends(title, despite[i])) {
+            return true;
+        }
     }
+    return false;
+}
+
+struct action_view remedy_keep_release(struct arena *arena, const struct action_view *action)
+{
+    return (struct action_view){.at_ms = action->at_ms,
+                                .batch = action->batch,
+                                .title = arena_copy(arena, action->title),
+                                .value = arena_copy(arena, action->value),
+                                .quarantine = arena_copy(arena, action->quarantine),
+                                .mid = action->mid,
+                                .gateway_mid = action->gateway_mid,
+                                .gateway_host = arena_copy(arena, action->gateway_host),
+                                .serial = arena_copy(arena, action->serial),
+                                .recipient = arena_copy(arena, action->recipient),
+                                .received_ms = action->received_ms,
+                                .search = {arena_copy(arena, action->search.sender),
+                                           arena_copy(arena, action->search.recipient),
+                                           action->search.from_ms, action->search.to_ms}};
 }
 
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,

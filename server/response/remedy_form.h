@@ -8,6 +8,7 @@
 
 #include "protocol/record_danger.h"
 #include "store/command.h"
+#include "store/store.h"
 #include "term.h"
 
 /* As struct remedy_ask has it. It does not depend on the form in which a release writes the term. */
@@ -26,6 +27,13 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
 
 /* After that: the title of a release, and so its line in the audit, says what was known against it. */
 void remedy_name_danger(struct arena *arena, struct danger danger, struct remedy_ask *remedy);
+
+/* Whether such a title names this danger or a greater one. Whoever has overruled an outbreak filter has not overruled a
+ * malware verdict that arrives a second later. */
+bool remedy_names_danger(struct slice title, struct danger danger);
+
+/* What the last judgement of a release needs of its action, in `arena`. */
+struct action_view remedy_keep_release(struct arena *arena, const struct action_view *action);
 
 /* `remark` counts only if `outcome` is OK. */
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "merge/message_inherit.h"
 #include "merge/message_merge.h"
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
@@ -17,7 +16,6 @@
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 #include "protocol/record_danger.h"
-#include "protocol/record_route.h"
 #include "protocol/roster.h"
 #include "store/remedy_kind.h"
 
@@ -26,8 +24,6 @@
 /* A quarantine shows the minute at which a message came. */
 #define ARRIVAL_MS UINT64_C(120000)
 #define CANDIDATES_MAX 500U
-/* Records with one Message-ID that went to a gateway. */
-#define FIRSTS_MAX 16U
 
 enum fit { FIT_NONE, FIT_ALIKE, FIT_NUMBER, FIT_NUMBER_AND_RECIPIENT, FIT_SPAM_NUMBER };
 
@@ -326,58 +322,6 @@ static struct search begin_search(struct store *store, const struct action_view 
     return search;
 }
 
-static bool was_accepted_as(const struct message_record *first, const struct message_record *held)
-{
-    for (size_t i = 0; i < first->deliveries.count; i++) {
-        const uint64_t mid = message_accepted_mid(first->deliveries.items[i].response);
-        if (mid != 0 && (mid == held->mid || mid == message_original(held))) {
-            return !slice_equal(first->serial, held->serial);
-        }
-    }
-    return false;
-}
-
-static void judge_firsts(struct codec_list stories, const struct message_record *held,
-                         enum danger_verdict *verdict)
-{
-    for (size_t i = 0; i < stories.count; i++) {
-        const struct message_record *first = &((struct message_story *)stories.items)[i].whole;
-        if (was_accepted_as(first, held) && danger_verdict_of(first) > *verdict) {
-            *verdict = danger_verdict_of(first);
-        }
-    }
-}
-
-/* A message that was stored before RECORD_HAND_OVER_LEVEL has not inherited the verdicts of the gateway before it. */
-static struct status judge_unjoined(struct search *search, enum danger_verdict *verdict)
-{
-    const struct message_record *held = &search->best->whole;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct record_query query = {
-        .keys = {{.kind = RECORD_KEY_MESSAGE_ID},
-                 {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_TO_GATEWAY)}},
-        .key_count = 2};
-    if (message_count_relations(held, MESSAGE_HANDED_BY) > 0 ||
-        !record_key_normalise(RECORD_KEY_MESSAGE_ID, held->message_id, buffer,
-                              &query.keys[0].value)) {
-        return OK;
-    }
-    struct codec_list found = {0};
-    struct status status = store_find(search->store, &search->arena, &query, FIRSTS_MAX, &found,
-                                      &query.before_sequence);
-    for (size_t i = 0; !failed(status) && i < found.count; i++) {
-        const struct record_view *view = (const struct record_view *)found.items + i;
-        const struct story_query uses = {
-            .kind = view->kind, .serial = view->serial, .id = view->id};
-        struct codec_list list = {0};
-        status = message_stories(search->store, &search->arena, &uses, &list);
-        if (!failed(status)) {
-            judge_firsts(list, held, verdict);
-        }
-    }
-    return status;
-}
-
 struct status action_target_find(struct store *store, struct archive_reach *reach,
                                  const struct action_view *action, struct arena *arena,
                                  struct action_target *out)
@@ -390,10 +334,7 @@ struct status action_target_find(struct store *store, struct archive_reach *reac
         const struct message_record *message = &search.best->whole;
         *out = (struct action_target){.serial = arena_copy(arena, message->serial),
                                       .mid = message->mid,
-                                      .original_mid = message_original(message),
                                       .sender = arena_copy(arena, message->sender),
-                                      .start_ms = message->start_ms,
-                                      .verdict = danger_verdict_of(message),
                                       .is_tied = search.is_tied};
         struct message_record *kept = arena_alloc(arena, 1, sizeof *kept);
         size_t size = 0;
@@ -402,9 +343,6 @@ struct status action_target_find(struct store *store, struct archive_reach *reac
         roster_fold(kept, (struct slice){0}, NULL, &search.arena);
         out->record = kept;
         status = codec_keep(&message_record_codec, kept, arena, &size);
-        if (!failed(status)) {
-            status = judge_unjoined(&search, &out->verdict);
-        }
     }
     arena_release(&search.arena);
     return status;

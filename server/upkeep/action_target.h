@@ -19,16 +19,12 @@
 #define SERVER_ACTION_TARGET_H
 
 #include "archive/archive_reach.h"
-#include "protocol/record_danger.h"
 
 struct action_target {
     struct slice serial;
     /* 0 if no stored or archived message fits. */
     uint64_t mid;
-    uint64_t original_mid;
     struct slice sender;
-    uint64_t start_ms;
-    enum danger_verdict verdict;
     /* Several messages fit equally, and this is the one with the worst verdict. */
     bool is_tied;
     /* The whole message, or NULL. */

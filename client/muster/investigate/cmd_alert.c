@@ -549,7 +549,8 @@ const struct cli_command alert_commands[] = {
         .summary = "Release the message that the help desk has asked for",
         .example = "muster alert release 4",
         .options =
-            CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log")),
+            CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log"),
+                        CMD_OPTION_FALSE_POSITIVE),
         .run = run_alert_release,
     },
     {0},

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "catalogue/containment.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/remedy.h"
@@ -193,6 +194,12 @@ int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quara
                        const struct rpc_quarantine_message *message)
 {
     int exit_code = 0;
+    act->false_positive = method == RPC_QUARANTINE_RELEASE && cli_has(cli, "--false-positive");
+    /* The node would refuse it, so nobody is asked in vain. */
+    if (method == RPC_QUARANTINE_RELEASE && message->barred && !act->false_positive) {
+        return cli_explain_status(
+            cli, fail_as(STATUS_REFUSED, CODED_DANGER_IN_RELEASE(&message->danger)));
+    }
     if (method == RPC_QUARANTINE_RELEASE && message->danger.text.size > 0) {
         (void)fprintf(stderr, "Warning: %s\n", output_safe(&cli->arena, message->danger.text));
     }
@@ -270,7 +277,7 @@ const struct cli_command quarantine_commands[] = {
         .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
         .summary = "Release a message that `quarantine search` shows",
         .example = "muster quarantine release Policy esa1 4711 --reason 'Ann expects it'",
-        .options = CLI_OPTIONS(PICKS),
+        .options = CLI_OPTIONS(PICKS, CMD_OPTION_FALSE_POSITIVE),
         .run = run_quarantine_release,
     },
     {

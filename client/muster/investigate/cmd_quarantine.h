@@ -14,4 +14,7 @@
 int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quarantine_act *act,
                        const struct rpc_quarantine_message *message);
 
+#define CMD_OPTION_FALSE_POSITIVE                                                                  \
+    CLI_FLAG("--false-positive", "Release it although muster calls it dangerous; this is audited")
+
 #endif

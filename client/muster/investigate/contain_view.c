@@ -60,7 +60,7 @@ static void print_held(struct cli *cli, struct slice held, const struct rpc_wave
 {
     const char *effect = "deletes its held copies for good";
     if (slice_is(held, "release")) {
-        effect = "releases its held copies to their recipients, unless they have malware";
+        effect = "releases its held copies to their recipients, unless they are dangerous";
     } else if (slice_is(held, "keep")) {
         effect = "leaves its copies in quarantine";
     }

@@ -1,6 +1,6 @@
 /*
  * What makes a message dangerous to release or to open. Every list, question, request and alert shows this one
- * judgement, and a batch obeys it.
+ * judgement, and every release obeys it (server/handlers/held_dangers.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -27,6 +27,10 @@ struct danger {
     /* The case that has contained the message as phishing; empty if none has. */
     struct slice casebook;
     struct danger_alert alert;
+    /* Its record has an analyst's judgement, which outlives the alert (record_judgement.h). */
+    bool is_judged;
+    /* The message may be logged, but could not be looked for. */
+    bool is_unchecked;
 };
 
 /* "malware", "virus" or NULL. A virus that the scanner has removed is none, nor is a link or a domain
@@ -35,19 +39,24 @@ const char *malware_finding_of(const struct message_record *message);
 
 enum danger_verdict danger_verdict_of(const struct message_record *message);
 
-static inline struct danger danger_of_record(const struct message_record *message,
-                                             struct slice casebook)
+struct danger danger_of_record(const struct message_record *message, struct slice casebook);
+
+static inline bool danger_is_phishing(struct danger danger)
 {
-    return (struct danger){.verdict = danger_verdict_of(message), .casebook = casebook};
+    return danger.casebook.size > 0 || danger.alert.is_phishing || danger.is_judged;
 }
 
 static inline bool danger_is_known(struct danger danger)
 {
-    return danger.verdict != DANGER_NONE || danger.casebook.size > 0 || danger.alert.is_phishing;
+    return danger.verdict != DANGER_NONE || danger_is_phishing(danger);
 }
 
-/* Only the release of one named copy sets such a message free. */
-bool danger_bars_batch(struct danger danger);
+/* Such a message is released only by itself, and only if a person calls it a false positive. An open alert bars
+ * nothing, because people also report honest mail. */
+static inline bool danger_bars_release(struct danger danger)
+{
+    return danger_is_known(danger) || danger.is_unchecked;
+}
 
 /* The help desk cannot ask for the release of such a message. */
 bool danger_bars_request(struct danger danger);

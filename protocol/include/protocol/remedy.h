@@ -101,6 +101,8 @@ struct rpc_quarantine_message {
     uint64_t exit_ms;
     /* See record_danger.h. Empty also if no logged message fits. */
     struct coded danger;
+    /* Its release needs `false_positive`. */
+    bool barred;
 };
 extern const struct codec rpc_quarantine_message_codec;
 
@@ -128,6 +130,8 @@ struct rpc_quarantine_act {
     struct slice request_id;
     /* As in struct rpc_dictionary_change. */
     struct slice casebook;
+    /* Of a release: a person has checked that the message is harmless, whatever is known against it. */
+    bool false_positive;
 };
 extern const struct codec rpc_quarantine_act_codec;
 

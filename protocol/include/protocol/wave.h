@@ -210,8 +210,10 @@ struct rpc_held_copy {
      * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
     struct slice other_header;
     struct coded error_coded;
-    /* The copy has a malware verdict or an unclear one, so a containment does not release it. */
+    /* The copy has a malware verdict or an unclear one. */
     bool malware;
+    /* A containment does not release it: see danger_bars_release(). */
+    bool barred;
     /* Its message's name in `left`. */
     struct slice key;
     /* See record_danger.h. */

@@ -80,10 +80,13 @@ function Facts({ of, search }: { of: QuarantineMessage; search: QuarantineSearch
   );
 }
 
+/* The dialog then requires a tick. */
+const isOverruled = (act: Act, { barred }: QuarantineMessage) => act === 'release' && Boolean(barred);
+
 /* A lost answer ends the dialog like any other, so that one more press cannot send it again. */
 async function send(act: Act, search: QuarantineSearch, message: QuarantineMessage, reason: string): Promise<void> {
   const { appliance, id, generation } = message;
-  const params = { search: { ...search, appliance }, id, generation, reason };
+  const params = { search: { ...search, appliance }, id, generation, reason, ...(isOverruled(act, message) && { false_positive: true }) };
   const { state, error, error_coded, danger }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer> = await call(
     `quarantine.${act}`,
     params,
@@ -150,6 +153,12 @@ export function ConfirmHeld(props: ConfirmProps) {
         <label class="tick">
           <input type="checkbox" required />
           {t('held_this_one', { id: String(message.id) })}
+        </label>
+      )}
+      {isOverruled(act, message) && (
+        <label class="tick">
+          <input type="checkbox" required />
+          {t('held_false_positive')}
         </label>
       )}
       <p>{word('held_warn', act)}</p>
