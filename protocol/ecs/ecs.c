@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/record_names.h"
+#include "protocol/record_verdict.h"
 
 #define ECS_VERSION "8.17.0"
 
@@ -255,8 +256,11 @@ static const char *outcome_of(const struct message_record *record)
 
 static bool has_malware(const struct message_record *record)
 {
-    return record_verdicts_have(record->verdicts.items, record->verdicts.count, "malware") ||
-           record_verdicts_have(record->verdicts.items, record->verdicts.count, "virus");
+    bool has = record_verdicts_have(record->verdicts.items, record->verdicts.count, "virus");
+    for (size_t i = 0; !has && i < record->verdicts.count; i++) {
+        has = slice_is(slice_of(record_finding(record, i)), "malware");
+    }
+    return has;
 }
 
 static void put_event(struct writer *writer, const struct message_record *record, bool is_web)

@@ -11,6 +11,7 @@
 #include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
+#include "protocol/record_verdict.h"
 #include "record_reason.h"
 
 /* The worst stands last. */
@@ -33,8 +34,8 @@ static const char *const names[] = {
     [CLASS_STOPPED] = RECORD_CLASS_STOPPED,
 };
 
-/* Of record_verdict_class(); what is not here (a failed DKIM, say) is known of much honest mail. */
-static enum record_class class_of_verdict(struct slice verdict)
+/* Of record_finding(); what is not here (a failed DKIM, say) is known of much honest mail. */
+static enum record_class class_of_verdict(const struct message_record *record, size_t index)
 {
     static const struct {
         const char *found;
@@ -44,7 +45,7 @@ static enum record_class class_of_verdict(struct slice verdict)
         {"outbreak", CLASS_THREAT},    {"spam", CLASS_SPAM},      {"suspect", CLASS_SPAM},
         {"marketing", CLASS_GRAYMAIL}, {"link", CLASS_THREAT},    {"unclear", CLASS_UNCLEAR},
     };
-    struct slice found = slice_of(record_verdict_class(verdict));
+    struct slice found = slice_of(record_finding(record, index));
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (slice_equal(found, slice_of(rows[i].found))) {
             return rows[i].class;
@@ -65,7 +66,6 @@ static bool is_stopped(const struct message_record *record)
 
 static enum record_class class_of(const struct message_record *record, uint64_t level)
 {
-    const struct slice *verdicts = record->verdicts.items;
     enum record_class worst = CLASS_CLEAN;
     if (level >= RECORD_STOPPED_LEVEL && is_stopped(record)) {
         worst = CLASS_STOPPED;
@@ -73,7 +73,7 @@ static enum record_class class_of(const struct message_record *record, uint64_t 
         worst = CLASS_REFUSED;
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        enum record_class class = class_of_verdict(verdicts[i]);
+        enum record_class class = class_of_verdict(record, i);
         worst = class > worst ? class : worst;
     }
     return record_judgement(record) != NULL ? CLASS_THREAT : worst;
@@ -140,7 +140,7 @@ const char *record_disarmed(const struct message_record *record)
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         const struct slice *verdict = &record->verdicts.items[i];
-        if (class_of_verdict(*verdict) != CLASS_THREAT) {
+        if (class_of_verdict(record, i) != CLASS_THREAT) {
             continue;
         }
         if (record_verdicts_have(verdict, 1, "virus") && record_is_repaired(record)) {
@@ -203,7 +203,7 @@ bool record_is_replaced(const struct message_record *record)
     const struct slice *verdicts = record->verdicts.items;
     bool is_replaced = record->relations.count > 0 && gave_up_all_recipients(record);
     for (size_t i = 0; is_replaced && i < record->verdicts.count; i++) {
-        is_replaced = class_of_verdict(verdicts[i]) == CLASS_CLEAN ||
+        is_replaced = class_of_verdict(record, i) == CLASS_CLEAN ||
                       record_has_passed_on(record, slice_of(record_verdict_class(verdicts[i])));
     }
     return is_replaced;

@@ -7,10 +7,12 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "catalogue/containment.h"
 #include "catalogue/message_actions.h"
 #include "protocol/delivery.h"
 #include "protocol/record_judgement.h"
+#include "protocol/record_verdict.h"
 
 static bool says(struct slice verdict, const char *words)
 {
@@ -23,7 +25,7 @@ const char *malware_finding_of(const struct message_record *message)
     const struct slice *verdicts = message->verdicts.items;
     bool has_virus = false;
     for (size_t i = 0; i < message->verdicts.count; i++) {
-        if (record_verdicts_have(&verdicts[i], 1, "malware") &&
+        if (slice_is(slice_of(record_finding(message, i)), "malware") &&
             !says(verdicts[i], "detected malicious URL") &&
             !says(verdicts[i], "detected malicious domain")) {
             return "malware";

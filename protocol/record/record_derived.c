@@ -469,7 +469,7 @@ static void collect_results(struct collector *to, const struct message_record *r
         collect(to, RECORD_KEY_DISPOSITION, outcomes[i].disposition);
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        collect(to, RECORD_KEY_VERDICT, slice_of(record_verdict_class(verdicts[i])));
+        collect(to, RECORD_KEY_VERDICT, slice_of(record_finding(record, i)));
         if (to->level >= RECORD_STOPPED_LEVEL) {
             collect(to, RECORD_KEY_VERDICT, slice_of(record_verdict_second_class(verdicts[i])));
         }

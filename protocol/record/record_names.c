@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_verdict.h"
 
 struct names {
     enum record_name_kind kind;
@@ -186,7 +187,9 @@ size_t record_names(const struct message_record *record, enum record_name_kind k
     case RECORD_NAME_THREAT:
         add(&names, kind, record->request.threat);
         for (size_t i = 0; i < record->verdicts.count; i++) {
-            read_threats(&names, verdicts[i]);
+            if (record_finding(record, i) != NULL) {
+                read_threats(&names, verdicts[i]);
+            }
         }
         break;
     case RECORD_NAME_POLICY: add(&names, kind, record->policy); break;

@@ -324,7 +324,7 @@ void record_findings(const struct message_record *record, struct arena *arena,
     struct slice *findings = arena_alloc(arena, 2 * record->verdicts.count, sizeof *findings);
     *out = (struct codec_list){.items = findings};
     for (size_t i = 0; i < 2 * record->verdicts.count; i++) {
-        const char *finding = i % 2 == 0 ? record_verdict_class(verdicts[i / 2])
+        const char *finding = i % 2 == 0 ? record_finding(record, i / 2)
                                          : record_verdict_second_class(verdicts[i / 2]);
         if (finding != NULL && !slices_have(findings, out->count, slice_of(finding))) {
             findings[out->count++] = slice_of(finding);

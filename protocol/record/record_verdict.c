@@ -153,6 +153,95 @@ const char *record_verdict_class(struct slice verdict)
     return NULL;
 }
 
+/* A verdict that begins with RECORD_VERDICT_LATEST. Its times sort as text. */
+struct file_statement {
+    enum file_state state;
+    struct slice time;
+    struct slice sha256;
+};
+
+static struct file_statement read_statement(struct slice verdict)
+{
+    if (!slice_skip(&verdict, RECORD_VERDICT_LATEST)) {
+        return (struct file_statement){0};
+    }
+    const struct slice time = slice_take_until(&verdict, "Z");
+    if (slice_skip(&verdict, RECORD_VERDICT_CLEAN)) {
+        return (struct file_statement){FILE_STATE_CLEAN, time, verdict};
+    }
+    return slice_skip(&verdict, RECORD_VERDICT_MALICIOUS)
+               ? (struct file_statement){FILE_STATE_MALICIOUS, time, verdict}
+               : (struct file_statement){0};
+}
+
+enum file_state record_file_state(const struct message_record *record, struct slice sha256)
+{
+    struct file_statement newest = {0};
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        const struct file_statement one = read_statement(record->verdicts.items[i]);
+        if (one.state == FILE_STATE_NONE || !slice_equal(one.sha256, sha256)) {
+            continue;
+        }
+        const int order =
+            newest.state == FILE_STATE_NONE ? 1 : slice_compare(one.time, newest.time);
+        if (order > 0 || (order == 0 && one.state == FILE_STATE_MALICIOUS)) {
+            newest = one;
+        }
+    }
+    return newest.state;
+}
+
+/* A full list may have lost a verdict that calls a file malicious again. */
+static bool are_files_clean(const struct message_record *record)
+{
+    bool has_any = false;
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        const struct file_statement one = read_statement(record->verdicts.items[i]);
+        if (one.state != FILE_STATE_NONE &&
+            record_file_state(record, one.sha256) != FILE_STATE_CLEAN) {
+            return false;
+        }
+        has_any |= one.state != FILE_STATE_NONE;
+    }
+    return has_any && record->verdicts.count < MESSAGE_VERDICTS_MAX;
+}
+
+/* Whether the message's own scan tells which file it has convicted. */
+static bool names_scanned_file(const struct message_record *record)
+{
+    bool names = record->attachments.count == 1 && !record->cut;
+    for (size_t i = 0; !names && i < record->verdicts.count; i++) {
+        const struct slice verdict = record->verdicts.items[i];
+        names = slice_begins(verdict, "MALICIOUS" RECORD_VERDICT_FILE_BEGIN) &&
+                !slice_has(verdict, ",") && !slice_ends(verdict, "(file analysis)");
+    }
+    return names;
+}
+
+/* For a verdict of the class "malware". */
+static bool is_withdrawn(const struct message_record *record, struct slice verdict)
+{
+    if (!are_files_clean(record) || slice_begins_caseless(verdict, "Threat feeds")) {
+        return false;
+    }
+    if (slice_ends(verdict, "(retrospective verdict)") || slice_ends(verdict, "(file analysis)")) {
+        return true;
+    }
+    (void)slice_take_until(&verdict, RECORD_VERDICT_FILE_BEGIN);
+    return verdict.size > 0
+               ? record_file_state(record, slice_before_any(verdict, ",)")) == FILE_STATE_CLEAN
+               : names_scanned_file(record);
+}
+
+const char *record_finding(const struct message_record *record, size_t index)
+{
+    const struct slice verdict = record->verdicts.items[index];
+    const char *finding = record_verdict_class(verdict);
+    return finding != NULL && strcmp(finding, "malware") == 0 && is_withdrawn(record, verdict)
+               ? NULL
+               : finding;
+}
+
 /* It is the class of the next row that fits. */
 const char *record_verdict_second_class(struct slice verdict)
 {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/number.h"
 #include "file_conviction.h"
 #include "message_inherit.h"
 #include "message_merge.h"
@@ -17,6 +18,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
+#include "protocol/record_verdict.h"
 #include "record_revision.h"
 #include "store/find_applied.h"
 
@@ -27,10 +29,15 @@
 
 #define THREAT_SIZE_MAX 80U
 
+/* For the parts of one more message and its copies. */
+static bool has_room(const struct file_step *step)
+{
+    return step->part_count + 1 + MESSAGE_RELATIONS_MAX <= FILE_PARTS_MAX;
+}
+
 bool file_step_has_budget(const struct file_step *step)
 {
-    return step->read_size < FILE_STEP_SIZE_MAX &&
-           step->part_count + 1 + MESSAGE_RELATIONS_MAX <= FILE_PARTS_MAX;
+    return step->read_size < FILE_STEP_SIZE_MAX && has_room(step);
 }
 
 struct status file_step_find(struct file_step *step, struct record_query *query,
@@ -152,12 +159,12 @@ bool file_sweep_knows_malware(const struct message_record *message)
     return slice_is(slice_of(malware_finding_of(message)), FILE_FINDING);
 }
 
-/* The verdicts that the message is to have. While a withdrawal holds, only a message that was
- * called malicious gets one. */
+/* The verdicts by which the message is to call the file malicious. While a withdrawal holds, these are only the ones
+ * that it has. The list has room for those of add_states(). */
 static struct codec_list due_verdicts(const struct file_sweep *sweep, struct arena *arena,
                                       const struct message_record *message)
 {
-    struct slice *due = arena_alloc(arena, FILE_VERDICTS_MAX + 2, sizeof *due);
+    struct slice *due = arena_alloc(arena, MESSAGE_VERDICTS_MAX, sizeof *due);
     const bool is_withdrawn = file_withdrawal_holds(sweep->withdrawal);
     size_t count = 0;
     for (size_t i = 0; i < sweep->verdict_count; i++) {
@@ -172,12 +179,83 @@ static struct codec_list due_verdicts(const struct file_sweep *sweep, struct are
     } else if (sweep->verdict_count == 0 && !is_withdrawn && !file_sweep_knows_malware(message)) {
         due[count++] = sweep->shared;
     }
-    if (count > 0 && sweep->withdrawal.withdrawn_ms != 0) {
-        char room[MESSAGE_TEXT_SIZE_MAX];
-        due[count++] =
-            arena_copy(arena, file_withdrawal_verdict(sweep->withdrawal, sweep->sha256, room));
-    }
     return (struct codec_list){.items = due, .count = count};
+}
+
+void file_sweep_mark(const struct file_sweep *sweep, struct arena *arena,
+                     struct message_record *record)
+{
+    const struct codec_list due = due_verdicts(sweep, arena, record);
+    const struct slice *more = due.items;
+    union codec_texts all = {.items = arena_alloc(arena, MESSAGE_VERDICTS_MAX, sizeof *more)};
+    for (; all.count < record->verdicts.count; all.count++) {
+        all.items[all.count] = record->verdicts.items[all.count];
+    }
+    for (size_t i = 0; i < due.count && all.count < MESSAGE_VERDICTS_MAX; i++) {
+        if (!slices_have(all.items, all.count, more[i])) {
+            all.items[all.count++] = arena_copy(arena, more[i]);
+        }
+    }
+    record->verdicts = all;
+}
+
+static void add_state(struct file_step *step, struct file_withdrawal withdrawal,
+                      struct slice sha256, struct codec_list *due)
+{
+    char room[MESSAGE_TEXT_SIZE_MAX];
+    if (due->count < MESSAGE_VERDICTS_MAX) {
+        ((struct slice *)due->items)[due->count++] =
+            arena_copy(&step->arena, file_withdrawal_verdict(withdrawal, sha256, room));
+    }
+}
+
+static bool has_clean_file(const struct message_record *message)
+{
+    bool has = false;
+    for (size_t i = 0; !has && i < message->verdicts.count; i++) {
+        const struct slice verdict = message->verdicts.items[i];
+        has = slice_begins(verdict, RECORD_VERDICT_LATEST) &&
+              slice_has(verdict, RECORD_VERDICT_CLEAN);
+    }
+    return has;
+}
+
+/*
+ * Add the verdicts that withdraw the file's, or that make it hold again.
+ *
+ * A late verdict does not name its file. So if a message has the files A and B, and only A is clean again, the same part
+ * must say that B is malicious.
+ */
+static struct status add_states(const struct file_sweep *sweep, struct file_step *step,
+                                const struct message_record *message, struct codec_list *due)
+{
+    const enum file_state state = record_file_state(message, sweep->sha256);
+    if (!file_withdrawal_holds(sweep->withdrawal)) {
+        if (state != FILE_STATE_MALICIOUS && has_clean_file(message)) {
+            add_state(step, sweep->withdrawal, sweep->sha256, due);
+        }
+        return OK;
+    }
+    const bool was_scanned = file_is_convicted(message, sweep->sha256);
+    if (!sweep->may_withdraw || state == FILE_STATE_CLEAN ||
+        (was_scanned && message->start_ms >= sweep->withdrawal.withdrawn_ms) ||
+        (due->count == 0 && state == FILE_STATE_NONE && !was_scanned)) {
+        return OK;
+    }
+    add_state(step, sweep->withdrawal, sweep->sha256, due);
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < message->observables.count; i++) {
+        const struct record_observable *other = &message->observables.items[i];
+        struct file_withdrawal standing = {0};
+        if (slice_is(other->type, "sha256") && !slice_equal(other->value, sweep->sha256)) {
+            status = file_find_malicious(step->store, other->value, true, &standing.malicious_ms);
+            step->read_size += FILE_QUERY_SIZE;
+        }
+        if (standing.malicious_ms != 0) {
+            add_state(step, standing, other->value, due);
+        }
+    }
+    return status;
 }
 
 static bool lacks_verdict(struct codec_list due, const struct message_record *record)
@@ -252,6 +330,17 @@ void file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
     buffer_release(&body);
 }
 
+static bool has_part(const struct file_step *step, const struct message_record *message)
+{
+    bool has = false;
+    for (const struct message_record *part = step->parts;
+         !has && part < step->parts + step->part_count; part++) {
+        has = part->mid == message->mid && part->start_ms == message->start_ms &&
+              slice_equal(part->serial, message->serial);
+    }
+    return has;
+}
+
 /* The newest revision decides, because that is what the cloud got last. */
 static struct status check_message(struct file_sweep *sweep, struct file_step *step,
                                    const struct message_story *story)
@@ -267,11 +356,13 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     /* A scan in another zone stays above the part that is added. */
     const struct message_record *told =
         message_dates_scan(&story->whole, &newest) ? &story->whole : &newest;
-    const struct codec_list due = due_verdicts(sweep, &step->arena, &story->whole);
-    if (due.count > 0 && (lacks_note || lacks_verdict(due, told))) {
+    struct codec_list due = due_verdicts(sweep, &step->arena, &story->whole);
+    status = add_states(sweep, step, &story->whole, &due);
+    if (!failed(status) && due.count > 0 && (lacks_note || lacks_verdict(due, told)) &&
+        !has_part(step, &story->whole)) {
         add_part(sweep, step, story, due);
     }
-    return OK;
+    return status;
 }
 
 static struct status read_stories(struct file_step *step, const struct story_query *query,
@@ -317,7 +408,7 @@ static struct status check_family(struct file_sweep *sweep, struct file_step *st
     return status;
 }
 
-/* Several revisions of a message may have the digest. It is checked at the one that came first. */
+/* Several revisions of a message may have the digest. A whole sweep checks it at the one that came first. */
 static struct status check_record(struct file_sweep *sweep, struct file_step *step,
                                   const struct record_query *fits, const struct record_view *view)
 {
@@ -327,8 +418,10 @@ static struct status check_record(struct file_sweep *sweep, struct file_step *st
     struct status status = read_stories(step, &query, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (stories[i].place == view->sequence && stories[i].whole.mid != 0) {
-            return check_family(sweep, step, &stories[i]);
+        const bool is_due =
+            sweep->after_sequence != 0 ? stories[i].place != 0 : stories[i].place == view->sequence;
+        if (is_due && stories[i].whole.mid != 0 && has_room(step)) {
+            status = check_family(sweep, step, &stories[i]);
         }
     }
     return status;
@@ -344,10 +437,16 @@ struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *st
     struct status status = file_step_find(step, &query, &page);
     const struct record_view *views = page.items;
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        if (views[i].sequence <= sweep->after_sequence) {
+            query.before_sequence = 0;
+            break;
+        }
         if (i > 0 && !file_step_has_budget(step)) {
             sweep->before_sequence = views[i - 1].sequence;
             return OK;
         }
+        sweep->newest_sequence = number_max(sweep->newest_sequence, views[i].sequence);
+        sweep->record_count++;
         status = check_record(sweep, step, &query, &views[i]);
     }
     sweep->before_sequence = query.before_sequence;

@@ -32,7 +32,7 @@ struct file_step {
     size_t part_count;
 };
 
-/* The caller sets the first five members and zeroes the rest. */
+/* The caller sets the members before `before_sequence`, and zeroes the rest. */
 struct file_sweep {
     struct slice sha256;
     struct slice verdicts[FILE_VERDICTS_MAX];
@@ -40,11 +40,18 @@ struct file_sweep {
     /* Of file_conviction_print(), or empty. It stands in where the file has no `verdicts`. */
     struct slice shared;
     struct file_withdrawal withdrawal;
+    /* The cluster has RECORD_WITHDRAWAL_LEVEL. */
+    bool may_withdraw;
+    /* Only later records are read, so the sweep learns nothing about recipients. 0: all are. */
+    uint64_t after_sequence;
 
     /* Where the search goes on; 0 at the beginning. */
     uint64_t before_sequence;
     bool has_ended;
     bool has_changed;
+    /* Of the records that it has read. */
+    uint64_t newest_sequence;
+    size_t record_count;
 
     /* Of the messages that reached somebody. */
     size_t delivered_count;
@@ -65,6 +72,10 @@ MUST_USE struct status file_step_find(struct file_step *step, struct record_quer
 
 /* Such a message gets no `shared` verdict. */
 bool file_sweep_knows_malware(const struct message_record *message);
+
+/* Add the sweep's verdicts to a record that is about to be stored. They lie in `arena`. */
+void file_sweep_mark(const struct file_sweep *sweep, struct arena *arena,
+                     struct message_record *record);
 
 /* Go through some more messages, and add their parts to the step. */
 MUST_USE struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *step);

@@ -18,15 +18,21 @@
 
 #include "base/alloc.h"
 #include "base/log.h"
+#include "base/number.h"
 #include "base/state_machine.h"
 #include "file_conviction.h"
+#include "protocol/record_verdict.h"
 #include "store/command.h"
 #include "store/find_applied.h"
 
 #define RELOAD_MS UINT64_C(3600000)
 #define RETRY_MS 10000U
-/* A sweep reads all mail with its file, so one that would only count it again waits so long. */
-#define RECOUNT_MS 60000U
+/* A whole sweep that would only count the recipients again waits so long for each record of the last one, which is about
+ * a hundred times what it costs. One with few records does not wait. */
+#define RECOUNT_MS_PER_RECORD 50U
+#define RECOUNT_FEW 100U
+/* How often the table is searched for those that are due. */
+#define RECOUNT_MS 1000U
 
 /* Loading pauses while so many files wait for their sweep. */
 #define QUEUE_COUNT_MAX 64U
@@ -40,11 +46,18 @@ struct malicious_file {
     uint64_t sequence;
     struct buffer verdicts[FILE_VERDICTS_MAX];
     size_t verdict_count;
+    /* When the newest of those was logged. */
+    uint64_t convicted_ms;
     /* Empty unless a scan has convicted it; and the time of the newest such scan. */
     struct buffer shared;
     uint64_t scanned_ms;
-    /* Its alert lacks messages that came with their verdict. */
+    /* Whole sweeps that are due. The second one counts the recipients of what the first has changed. */
+    unsigned whole_count;
+    /* The newest record that a sweep has read. */
+    uint64_t swept_sequence;
+    /* Its alert may lack messages that came since the last whole sweep; and when the next may begin (monotonic). */
     bool needs_recount;
+    uint64_t recount_at_ms;
     /* Looked up before the first sweep that follows a verdict record. */
     struct withdrawal_search withdrawal;
 
@@ -96,6 +109,8 @@ struct file_verdicts {
     struct file_verdicts_options options;
     enum worker_state state;
     uint64_t term;
+    /* The cluster has RECORD_WITHDRAWAL_LEVEL. */
+    bool may_withdraw;
     uint64_t now_ms;
     struct file_table table;
     struct file_sweep sweep;
@@ -129,10 +144,12 @@ static struct slice digest_of(const struct malicious_file *file)
 /* A scan that convicts the file after a withdrawal overrules that. */
 static struct file_withdrawal withdrawal_of(const struct malicious_file *file)
 {
-    const struct file_withdrawal found = file->withdrawal.found;
-    const bool is_overruled =
-        file_withdrawal_holds(found) && file->scanned_ms >= found.withdrawn_ms;
-    return is_overruled ? (struct file_withdrawal){0} : found;
+    struct file_withdrawal found = file->withdrawal.found;
+    found.malicious_ms = number_max(found.malicious_ms, file->scanned_ms);
+    if (found.withdrawn_ms == 0) {
+        found.malicious_ms = number_max(found.malicious_ms, file->convicted_ms);
+    }
+    return found;
 }
 
 static bool is_withdrawn(const struct malicious_file *file)
@@ -230,6 +247,13 @@ static void enqueue(struct file_table *table, struct malicious_file *file, unsig
     table->queued_count++;
 }
 
+/* The verdict on the file is new, so all its mail is swept. */
+static void enqueue_whole(struct file_table *table, struct malicious_file *file)
+{
+    file->whole_count = 2;
+    enqueue(table, file, 0);
+}
+
 /* ---- Loading ---- */
 
 /* Verdicts beyond the limit are dropped. */
@@ -266,8 +290,9 @@ static void load_verdict(struct file_table *table, const struct message_record *
     struct malicious_file *file = add_source(table, record->attachments.items->sha256, sequence);
     add_verdict(file, record->verdicts.items[0]);
     file->is_unasked = true;
+    file->convicted_ms = number_max(file->convicted_ms, record->last_ms);
     file->withdrawal = (struct withdrawal_search){0};
-    enqueue(table, file, 0);
+    enqueue_whole(table, file);
 }
 
 /* Of the many scans of one file, only the first is news, and one that overrules a withdrawal. */
@@ -290,7 +315,7 @@ static void load_scans(struct file_table *table, const struct message_record *re
         }
         if (is_first || was_withdrawn != is_withdrawn(file)) {
             file->is_unasked = !is_withdrawn(file);
-            enqueue(table, file, 0);
+            enqueue_whole(table, file);
         }
     }
 }
@@ -395,6 +420,12 @@ static struct status start_sweep(struct file_verdicts *worker)
     table->swept = file;
     file->is_queued = false;
     prepare_sweep(file, &worker->sweep);
+    worker->sweep.may_withdraw = worker->may_withdraw;
+    file->needs_recount = file->whole_count == 0 && worker->now_ms < file->recount_at_ms;
+    worker->sweep.after_sequence = file->needs_recount ? file->swept_sequence : 0;
+    if (file->whole_count > 0) {
+        file->whole_count--;
+    }
     return OK;
 }
 
@@ -406,6 +437,16 @@ static void end_sweep(struct file_verdicts *worker)
     if (worker->sweep.has_changed && file->resweep_count < RESWEEPS_MAX) {
         enqueue(&worker->table, file, file->resweep_count + 1);
     }
+    file->swept_sequence = number_max(file->swept_sequence, worker->sweep.newest_sequence);
+    if (worker->sweep.after_sequence != 0) {
+        return;
+    }
+    if (!file->is_queued) {
+        file->whole_count = 0;
+    }
+    file->recount_at_ms =
+        worker->now_ms +
+        RECOUNT_MS_PER_RECORD * number_minus(worker->sweep.record_count, RECOUNT_FEW);
     buffer_clear(&file->alert);
     file->changed_ms = worker->sweep.changed_ms;
     if (worker->sweep.delivered_count != 0) {
@@ -459,7 +500,7 @@ static void end_step(struct file_verdicts *worker, struct status status)
         worker->table.swept = NULL;
     }
     if (failed(status) && worker->submitted != NULL) {
-        enqueue(&worker->table, worker->submitted, 0);
+        enqueue_whole(&worker->table, worker->submitted);
     }
     if (failed(status) && worker->is_recalling) {
         file_verdicts_reload(worker);
@@ -520,27 +561,12 @@ static struct status submit(struct file_verdicts *worker)
 
 /* ---- Events ---- */
 
-/* Whether a scan's verdict is all that a sweep would give a message with this file. */
-static bool has_only_scans(const struct malicious_file *file)
+/* In a wave that the gateways recognise, no message needs a sweep. Nor does clean mail with a file that is clean again. */
+static bool needs_sweep(const struct malicious_file *file, const struct message_record *record)
 {
-    return file->verdict_count == 0 && file->withdrawal.state == WITHDRAWAL_KNOWN &&
-           file->withdrawal.found.withdrawn_ms == 0;
-}
-
-/* In a wave that the gateways recognise, no message needs a sweep. Nor does one that file_verdicts_mark() has marked. */
-static void on_mention(struct file_table *table, struct malicious_file *file,
-                       const struct message_record *record)
-{
-    const bool is_verdict = record_is_file_verdict(record);
-    if (!is_verdict && file->verdict_count == 0 && file_is_convicted(record, digest_of(file))) {
-        return;
-    }
-    if (has_only_scans(file) && file->alert.size > 0 && record->relations.count == 0 &&
-        file_conviction_shared(record, digest_of(file)).size > 0) {
-        file->needs_recount = true;
-    } else {
-        enqueue(table, file, 0);
-    }
+    return is_withdrawn(file)
+               ? file_sweep_knows_malware(record)
+               : file->verdict_count > 0 || !file_is_convicted(record, digest_of(file));
 }
 
 static void on_record(struct file_table *table, const struct message_record *record)
@@ -557,38 +583,42 @@ static void on_record(struct file_table *table, const struct message_record *rec
                                           : NULL;
         if (file != NULL && is_verdict) {
             file->withdrawal = (struct withdrawal_search){0};
-        }
-        if (file != NULL && !is_withdrawn(file)) {
-            on_mention(table, file, record);
+            enqueue_whole(table, file);
+        } else if (file != NULL && needs_sweep(file, record)) {
+            enqueue(table, file, 0);
         }
     }
 }
 
-void file_verdicts_mark(const struct file_verdicts *worker, struct store *store,
-                        struct arena *arena, struct message_record *record)
+/* The file may wait in the queue behind a long sweep, so its withdrawal is looked up here if need be. */
+static bool still_holds(struct store *store, struct arena *arena, struct malicious_file *file)
 {
-    union codec_texts *verdicts = &record->verdicts;
-    if (worker->table.count == 0 || record->mid == 0 || !record->complete ||
-        record->relations.count > 0 || verdicts->count >= MESSAGE_VERDICTS_MAX) {
+    struct status status = OK;
+    bool is_stored = false;
+    while (!failed(status) && file->withdrawal.state != WITHDRAWAL_KNOWN) {
+        status = file_withdrawal_step_applied(store, arena, digest_of(file), &file->withdrawal);
+    }
+    file->is_unasked = file->is_unasked && !is_withdrawn(file);
+    return !failed(status) && !is_withdrawn(file) &&
+           !failed(has_source(store, arena, file, &is_stored)) && is_stored;
+}
+
+void file_verdicts_mark(struct file_verdicts *worker, struct store *store, struct arena *arena,
+                        struct message_record *record)
+{
+    if (worker->table.count == 0 || record->mid == 0 ||
+        record->verdicts.count >= MESSAGE_VERDICTS_MAX) {
         return;
     }
     for (size_t i = 0; i < record->attachments.count; i++) {
-        const struct slice sha256 = record->attachments.items[i].sha256;
         size_t position = 0;
-        bool is_stored = false;
-        const struct malicious_file *file =
-            sha256.size == FILE_DIGEST_SIZE ? table_find(&worker->table, sha256, &position) : NULL;
-        if (file == NULL || !has_only_scans(file) || file_sweep_knows_malware(record) ||
-            failed(has_source(store, arena, file, &is_stored)) || !is_stored) {
-            continue;
+        struct malicious_file *file =
+            table_find(&worker->table, record->attachments.items[i].sha256, &position);
+        if (file != NULL && needs_sweep(file, record) && still_holds(store, arena, file)) {
+            struct file_sweep sweep;
+            prepare_sweep(file, &sweep);
+            file_sweep_mark(&sweep, arena, record);
         }
-        struct slice *all = arena_alloc(arena, verdicts->count + 1, sizeof *all);
-        for (size_t k = 0; k < verdicts->count; k++) {
-            all[k] = verdicts->items[k];
-        }
-        all[verdicts->count++] = arena_copy(arena, buffer_slice(&file->shared));
-        verdicts->items = all;
-        return;
     }
 }
 
@@ -621,8 +651,7 @@ static void enqueue_recounts(struct file_table *table, uint64_t now_ms)
 {
     table->recount_at_ms = now_ms + RECOUNT_MS;
     for (size_t i = 0; i < table->count; i++) {
-        if (table->files[i]->needs_recount) {
-            table->files[i]->needs_recount = false;
+        if (table->files[i]->needs_recount && now_ms >= table->files[i]->recount_at_ms) {
             enqueue(table, table->files[i], 0);
         }
     }
@@ -643,9 +672,14 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
     if (worker->state == WORKER_PROPOSING) {
         return;
     }
-    if (term != worker->term) {
+    uint64_t level = 0;
+    const bool may_withdraw =
+        term != 0 && !failed(store_level(store, &level)) && level >= RECORD_WITHDRAWAL_LEVEL;
+    /* Withdrawals that have waited for their feature level are loaded again. */
+    if (term != worker->term || may_withdraw != worker->may_withdraw) {
         table_clear(table);
         worker->term = term;
+        worker->may_withdraw = may_withdraw;
     }
     if (term == 0 || !may_work(worker, store, now_ms)) {
         return;

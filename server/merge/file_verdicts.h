@@ -17,22 +17,17 @@
  *   sweep   finds the messages with one file's SHA-256, and submits a part for those whose newest
  *           revision lacks the verdict, and for their split and rewritten copies
  *
- * A sweep changes nothing that is right already, so it may be repeated at any time. A file is swept
- * when it is loaded, when ingest has stored a record with its digest, and after a sweep that
- * changed something. A new leader loads all again, and so does one that finds a file's record
- * deleted. Every leader loads the verdict records once an hour, because records can also move within
- * the store, as retried dead letters do.
+ * New mail gets the verdict before it is stored (file_verdicts_mark()). A sweep changes nothing that is right already, so
+ * it may be repeated at any time. All mail with a file is swept when a verdict on it is loaded. When ingest has stored a
+ * record with its digest, and after a sweep that changed something, only the new records are.
  *
- * The verdict's log is fed before the mail's:
- *   1. Ingest stores the verdict. The worker loads it, and the sweep finds nothing.
- *   2. Ingest stores the message as clean, and finds its digest in the table.
- *   3. The next sweep finds the message. Had it been stored before the verdict was loaded, the
- *      sweep of step 1 would have found it.
+ * A new leader loads all again, and so does one that finds a file's record deleted. Every leader loads the verdict
+ * records once an hour, because records can also move within the store, as retried dead letters do.
  *
- * AMP can withdraw a verdict (file_withdrawal.h). From then on no further message gets it. Messages
- * that have it keep it, because people may have acted on it, and get the withdrawal as one more verdict.
+ * AMP can withdraw a verdict (file_withdrawal.h). From then on no further message gets it, and those that have it get
+ * one more verdict, which makes them clean (protocol/record_verdict.h). A later conviction makes them threats again.
  *
- * A sweep also notes who has received the file. For a day after the last such message changed, that
+ * A whole sweep also notes who has received the file. For a day after the last such message changed, that
  * is an alert, which `cluster status` lists and `muster notify` sends.
  *
  * Mail that only the archive still has is fetched by archive/archive_recall.h, for each file that is loaded.
@@ -89,10 +84,10 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker);
 bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
                             uint64_t now_ms);
 
-/* Give a submitted message the verdict of another one's scan at once, which saves the revision that a sweep would add.
- * The sweep remains for parts, copies and whatever is not loaded yet. */
-void file_verdicts_mark(const struct file_verdicts *worker, struct store *store,
-                        struct arena *arena, struct message_record *record);
+/* Give a submitted message the verdicts on its files, so that it is a threat from its first revision. The sweep remains
+ * for copies without the digest, and for whatever is not loaded yet. */
+void file_verdicts_mark(struct file_verdicts *worker, struct store *store, struct arena *arena,
+                        struct message_record *record);
 
 /* False, too, unless this node leads and has loaded the file. */
 bool file_verdicts_is_withdrawn(const struct file_verdicts *worker, struct slice sha256);

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "file_conviction.h"
+#include "protocol/record_verdict.h"
 #include "store/find_applied.h"
 
 #define PAGE_COUNT 16
@@ -129,8 +130,8 @@ struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct s
 {
     char time[CLOCK_TEXT_SIZE];
     const bool holds = file_withdrawal_holds(withdrawal);
-    (void)snprintf(room, MESSAGE_TEXT_SIZE_MAX, "Verdict of %.19sZ: %s, for the file %.*s",
+    (void)snprintf(room, MESSAGE_TEXT_SIZE_MAX, RECORD_VERDICT_LATEST "%.19sZ%s%.*s",
                    clock_format(holds ? withdrawal.withdrawn_ms : withdrawal.malicious_ms, time),
-                   holds ? "threat withdrawn" : "malicious", SLICE_ARG(sha256));
+                   holds ? RECORD_VERDICT_CLEAN : RECORD_VERDICT_MALICIOUS, SLICE_ARG(sha256));
     return slice_of(room);
 }

@@ -46,7 +46,8 @@ MUST_USE struct status file_withdrawal_step_applied(struct store *store, struct 
 MUST_USE struct status file_find_malicious(struct store *store, struct slice sha256,
                                            bool reads_applied, uint64_t *at_ms);
 
-/* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds. */
+/* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds
+ * (record_verdict.h). */
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,
                                      char room[MESSAGE_TEXT_SIZE_MAX]);
 

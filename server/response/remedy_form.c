@@ -7,6 +7,7 @@
 
 #include <openssl/sha.h>
 
+#include "base/text.h"
 #include "https/reason.h"
 #include "node/view_text.h"
 #include "store/remedy_kind.h"

@@ -131,7 +131,7 @@ enum key_form {
         .is_outcome = true,                                                                        \
         .ranked = "(web )?(clean|graymail|spam|threat|refused|stopped|unclear)")                   \
     ROW(THREAT, 25, "threat", "threat", FORM_NAME, 3, "Troj/Agent-A", .has_labels = true,          \
-        .is_rare = true)                                                                           \
+        .is_rare = true, .may_change = true)                                                       \
     ROW(POLICY, 22, "policy", "policy", FORM_NAME, 3, "DEFAULT", .has_labels = true)               \
     ROW(FILTER, 23, "filter", "filter", FORM_NAME, 3, "Block_Executables", .has_labels = true,     \
         .is_rare = true)                                                                           \

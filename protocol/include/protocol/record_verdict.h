@@ -20,6 +20,26 @@
  * release that learns more words changes no search key. */
 #define RECORD_VERDICT_UNCLEAR "A scanner's verdict was not understood"
 
+/*
+ * A message never loses a verdict, so a later one on a file is added: "Verdict of 2026-05-03T09:00:00Z: clean, for the
+ * file SHA256", or the same with "malicious". The leader writes these from RECORD_WITHDRAWAL_LEVEL on.
+ *
+ * AMP's verdicts on a message are withdrawn once the newest of these says "clean" for every file that has one. The
+ * message's own scan stands if it does not tell which of several files it means.
+ */
+#define RECORD_WITHDRAWAL_LEVEL 9
+#define RECORD_VERDICT_LATEST "Verdict of "
+#define RECORD_VERDICT_CLEAN ": clean, for the file "
+#define RECORD_VERDICT_MALICIOUS ": malicious, for the file "
+
+enum file_state { FILE_STATE_NONE, FILE_STATE_CLEAN, FILE_STATE_MALICIOUS };
+
+/* What the newest such verdict on this file says. */
+enum file_state record_file_state(const struct message_record *record, struct slice sha256);
+
+/* The record_verdict_class() of the verdict at this index; NULL also if it is withdrawn. */
+const char *record_finding(const struct message_record *record, size_t index);
+
 /* A verdict of phishing also says who judged so: "sender" for the reputation of the sender's domain, or "outbreak".
  * NULL for other verdicts. */
 const char *record_verdict_second_class(struct slice verdict);

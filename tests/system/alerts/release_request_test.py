@@ -129,9 +129,12 @@ def test_a_threat_is_named_before_its_release(world: World, node: Node, feed: Fe
     gateway.state(quarantined=[row(1, 1, "ann"), row(2, 2, "ben")])
     threat, harmless = (run(world, "muster", "--socket", node.socket, "alert", "release", number)
                         for number in numbers)
-    contains(threat.stderr, "Warning: Malware: do not open.", "Held in the quarantine Policy. Flagged: virus.")
+    contains(threat.stderr, "not released. Malware: do not open.", "Held in the quarantine Policy. Flagged: virus.")
     contains(harmless.stderr, "Held in the quarantine Policy.")
     assert "Warning" not in harmless.stderr
+    node.muster("alert", "release", str(numbers[0]), "--yes", expect=3)
+    assert gateway.state()["released"] == []
+    contains(node.muster("alert", "release", str(numbers[0]), "--yes", "--false-positive"), "despite malware")
 
 
 def test_a_request_ends_with_its_records(node: Node, feed: Feed) -> None:

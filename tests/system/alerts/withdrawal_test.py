@@ -23,8 +23,12 @@ def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
     feed.mail("MX", lines(1, "ann", scan_lines(LOGO) + HELD) + verdict_line(LOGO, began_s), began_s)
     wait_for("the verdict", lambda: "MALICIOUS" in verdicts(node, 1))
     feed.mail("MX", verdict_line(LOGO, began_s + 60, "CLEAN"), began_s + 60)
-    withdrawn = time.strftime(f"%Y-%m-%dT%H:%M:%SZ: threat withdrawn, for the file {LOGO}", time.gmtime(began_s + 60))
+    withdrawn = time.strftime(f"%Y-%m-%dT%H:%M:%SZ: clean, for the file {LOGO}", time.gmtime(began_s + 60))
     wait_for("the withdrawal", lambda: withdrawn in verdicts(node, 1))
+    for search in "class:threat", "verdict:malware", "threat:W32.Late":
+        query = {"key": "query", "value": f"class:mail {search}"}
+        assert (node.call("records.search", query).get("records", []), node.call("report.count", query)["count"]) == ([], 0)
+    assert "Malware" not in node.muster("delivery", "search", "ann@corp.example")
 
     feed.mail("MX", ["MID 1 released from all quarantines", *DELIVERED.format(mid=1).splitlines(),
                      "Message finished MID 1 done"], began_s + 120)

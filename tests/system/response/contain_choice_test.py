@@ -202,7 +202,7 @@ def test_malware_is_not_released(campaign: Campaign, result: str, finding: str) 
     words = "case", "contain", f"url:{LINK}", "--held", "release", "--reason", "Expected", "--yes"
     for options in (), ("--guessed",), ("--copy", "mx1:15"):
         contains(campaign.node.muster(*words, *options, expect=EXIT_LEFT), f"verdict: {finding}", "held in: Policy",
-                 "it has a malware verdict")
+                 "it may be dangerous")
         check_equal("released", sorted(campaign.gateway.state()["released"]), [111, 112, 113])
 
 

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -11,12 +12,12 @@ from contain_choice_test import BAIT, Campaign
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Node, World
 from testenv.feed import Feed
-from testenv.log_lines import HELD, LINK, SENDER, START_S, lines
+from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, digest, lines, scan_lines, verdict_line
 from testenv.page import Browser, new_script
 from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, contains, wait_for
 
-EXIT_REFUSED = 3
+EXIT_REFUSED, EXIT_LEFT = 3, 7
 VIRUS = "MID {mid} antivirus positive 'Troj/A'\n"
 AS_SPAM = "ISQ: Tagging MID {mid} for quarantine\nISQ: Quarantined MID {mid}"
 CHOICES = Path(__file__).resolve().parents[2] / "web/contain_choices.json"
@@ -40,6 +41,10 @@ def hold(campaign: Campaign, mid: int, end: str, quarantine: str = "Policy") -> 
 def item(what: str, mid: int, **changes: object) -> dict:
     return {"what": what, "search": {"quarantine": "Policy", "appliance": "mx1"}, "id": mid + 100, "generation": 1,
             "appliance": "mx1", "mid": mid, "sender": SENDER, **changes}
+
+
+def single(mid: int) -> dict:
+    return {"search": {"quarantine": "Policy", "appliance": "mx1"}, "id": mid + 100, "generation": 1, "reason": "r"}
 
 
 def finish(node: Node, progress: dict) -> dict:
@@ -95,11 +100,11 @@ def test_what_no_client_sends_changes_nothing(campaign: Campaign) -> None:
     hold(campaign, 14, VIRUS + HELD)
     plan = node.call("case.plan", QUERY, 60)
     infected = [one["mid"] for one in plan["copies"]].index(14)
-    cleared = {**plan, "copies": [{**one, "malware": False, "danger": {}} for one in plan["copies"]]}
+    cleared = {**plan, "copies": [{**one, "malware": False, "barred": False, "danger": {}} for one in plan["copies"]]}
     release = {"held": "release", "ticks": [{"what": "copy", "index": infected, "on": True}]}
     own = {**plan, "blocks": [{**plan["blocks"][0], "type": "domain", "value": "corp.example", "suggested": True}]}
     for changes, said in (
-            ({"plan": cleared, "choice": release}, "releases no mail with a malware verdict"),
+            ({"plan": cleared, "choice": release}, "releases no mail that is a threat"),
             ({"plan": own, "choice": {"has_block_types": True, "block_types": ["domain"]}}, "own"),
             ({"plan": {**plan, "copies": plan["copies"] * 2}, "choice": {"guessed": True}}, "item"),
             ({"choice": {"ticks": [{"what": "copy", "index": 999, "on": True}]}}, "tick 1 names no"),
@@ -113,7 +118,7 @@ def test_what_no_client_sends_changes_nothing(campaign: Campaign) -> None:
         for changes in {}, {"appliance": "elsewhere"}, {"appliance": ""}, {"sender": SENDER.upper()}:
             items = [item("release", 11), item("release", 14, **changes)]
             contains(refusal(node, method, {"reason": "r", "items": items}),
-                     "item 2: a batch releases no mail with a malware verdict")
+                     "item 2: a batch releases no mail that is a threat")
     for changes in {"mid": 11}, {"sender": "other@evil.example"}:
         begun = node.call("remedy.start", {"reason": "r", "items": [{**item("release", 14), **changes}]})
         check_equal(f"failed with {changes}", finish(node, begun)["failed"], 1)
@@ -181,11 +186,65 @@ def test_every_view_names_the_danger(campaign: Campaign) -> None:
                 {11: "message_contained", 12: "message_contained", 13: "message_contained", 14: "danger_in_case",
                  21: None, 22: None})
     release = "quarantine", "release", "Policy", "mx1"
-    contains(said(*release, "114", "--reason", "A false positive", "--yes"), "Warning: Malware", "despite malware")
-    check("Warning" not in said(*release, "121", "--reason", "Expected", "--yes"), "honest mail has a warning")
-    contains(said("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r", "--yes"),
-             "3 of the copies to release are known phishing")
+    for number, danger in ("114", "Malware"), ("113", "Known phishing"):
+        contains(node.muster(*release, number, "--reason", "r", "--yes", expect=EXIT_REFUSED), danger, "--false-positive")
+        contains(refusal(node, "quarantine.release", single(int(number) - 100)), danger)
+        contains(said(*release, number, "--reason", "Checked", "--yes", "--false-positive"), f"Warning: {danger}")
     contains(node.muster("audit", "list"), "despite malware", "despite known phishing")
+    check("Warning" not in said(*release, "121", "--reason", "Expected", "--yes"), "honest mail has a warning")
+    # The first run must not take off the mark that stops the second.
+    for _ in range(2):
+        contains(node.muster("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r", "--yes",
+                             expect=EXIT_LEFT), "it may be dangerous")
+    check_equal("released", campaign.gateway.state()["released"], [114, 113, 121])
+
+
+@pytest.mark.parametrize("finding", [VIRUS, "MID {mid} Outbreak Filters: verdict positive\n"])
+def test_half_of_a_split_email_is_as_dangerous_as_the_other(campaign: Campaign, finding: str) -> None:
+    """MID 14 is split into 15 and 16. Only the policy of 16 scans."""
+    node = campaign.node
+    split = "".join(f"MID {mid} was split creating MID {copy} due to a per-recipient policy P{copy} in the inbound table\n"
+                    f"MID {copy} ICID 0 From: <{SENDER}>\nMID {copy} ICID 0 RID 0 To: <user{copy}@corp.example>\n"
+                    for mid, copy in ((14, 15), (14, 16)))
+    Feed(node).mail("MX1", lines(14, "user15", "MID 14 ICID 14 RID 1 To: <user16@corp.example>\n" + split, subject=BAIT)
+                    + HELD.format(mid=15) + "\nMessage finished MID 15 done\n" + finding.format(mid=16)
+                    + "Message aborted MID 16 Dropped by antivirus\nMessage finished MID 16 done\n", START_S + 14)
+    held = campaign.gateway.state()["quarantined"]
+    campaign.gateway.state(quarantined=[*held, {**held[0], "mid": 115, "esa_mid": 15,
+                                                "recipients": ["user15@corp.example"]}])
+    check_equal("threats", [one["record"]["mid"] for one in node.call(
+        "records.search", {"key": "query", "value": "class:threat"})["records"]], [16])
+    contains(refusal(node, "quarantine.release", single(15)), "not released")
+    contains(refusal(node, "remedy.start", {"reason": "r", "items": [item("release", 15)]}), "is a threat")
+    node.muster("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r", "--yes",
+                expect=EXIT_LEFT)
+    check_equal("released", sorted(campaign.gateway.state()["released"]), [111, 112, 113])
+
+
+def test_the_latest_verdict_on_a_file_decides_a_release(campaign: Campaign) -> None:
+    node, file = campaign.node, digest(1)
+    hold(campaign, 14, scan_lines(file) + HELD)
+    Feed(node).mail("MX2", lines(1, "bob", scan_lines(file) + DELIVERED) + verdict_line(file, START_S + 60), START_S + 60)
+    contains(refusal(node, "quarantine.release", single(14)), "Malware")
+    Feed(node).mail("MX2", verdict_line(file, START_S + 120, "CLEAN"), START_S + 120)
+    wait_for("the withdrawal", lambda: not node.call(
+        "records.search", {"key": "query", "value": "class:mail class:threat"}).get("records"))
+    check_equal("the release", node.call("quarantine.release", single(14), 60)["state"], "done")
+
+
+def test_a_verdict_that_arrives_while_a_single_release_waits_stops_it(campaign: Campaign) -> None:
+    """The person has overruled an outbreak filter, and knows of no virus. The release waits behind another."""
+    node = campaign.node
+    hold(campaign, 14, "MID {mid} Outbreak Filters: verdict positive\n" + HELD)
+    campaign.gateway.state(hold_at="before POST", held=0)
+    node.call("remedy.start", {"reason": "r", "items": [item("release", 11)]})
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(node.call, "quarantine.release", {**single(14), "false_positive": True}, 60)
+        wait_for("the release is stored", lambda: len(node.call("pivot.actions")["actions"]) == 2, 60)
+        Feed(node).mail("MX1", VIRUS.format(mid=14).splitlines(), START_S + 20)
+        campaign.gateway.state(hold_at="")
+        check_equal("the outcome", answer.result()["error_coded"]["code"], "danger_in_release")
+    check_equal("released", campaign.gateway.state()["released"], [111])
 
 
 def test_only_a_deletion_needs_the_password(campaign: Campaign, page: Browser) -> None:

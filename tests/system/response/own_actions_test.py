@@ -246,7 +246,7 @@ def test_released_malware_alerts_once_it_is_delivered(world: World, people: int)
         return {one["list"]: one["people"] for one in lists if one.get("people")}
 
     for number in "12":
-        node.muster("quarantine", "release", "Policy", "mx", number, *ACT)
+        node.muster("quarantine", "release", "Policy", "mx", number, "--false-positive", *ACT)
     assert (alerts(cluster), affected()) == ([], {"waiting": people + 1})
     Feed(node).mail("MX", RELEASE.format(mid=1), time.time())
     assert (alerts(cluster), affected()) == ([], {"waiting": people + 1})

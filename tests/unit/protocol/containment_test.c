@@ -118,20 +118,19 @@ static void a_tick_takes_the_whole_message(void **state)
     arena_release(&scene.arena);
 }
 
-static void a_release_spares_malware_and_warns(void **state)
+static void a_release_spares_dangerous_mail(void **state)
 {
     struct scene scene;
     (void)state;
     set_up(&scene, "release");
-    scene.copies[2].malware = true;
+    scene.copies[2].barred = true;
     scene.copies[3].also_in = slice_of("Outbreak");
-    scene.copies[3].danger.code = slice_of(CODE_DANGER_THREAT);
+    scene.copies[3].danger.code = slice_of(CODE_DANGER_REPORTED);
     scene.groups[1].ticked_for_release = true;
     tick(&scene, "copy", 2, true);
     expect(&scene, "11 12 31", "ue");
-    assert_int_equal(scene.out.warnings.count, 2);
-    assert_true(coded_is(&scene.out.warnings.items[0], CODE_CHOICE_RELEASES_DANGER));
-    assert_true(coded_is(&scene.out.warnings.items[1], CODE_CHOICE_COPIES_STAY));
+    assert_int_equal(scene.out.warnings.count, 1);
+    assert_true(coded_is(&scene.out.warnings.items[0], CODE_CHOICE_COPIES_STAY));
     assert_int_equal(scene.out.delete_count, 2);
     arena_release(&scene.arena);
 }
@@ -165,7 +164,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_quarantine_deletes_and_all_release),
         cmocka_unit_test(a_tick_takes_the_whole_message),
-        cmocka_unit_test(a_release_spares_malware_and_warns),
+        cmocka_unit_test(a_release_spares_dangerous_mail),
         cmocka_unit_test(blocks_expire_as_chosen),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "file_sweep.h"
 #include "message_story.h"
 #include "node/daemon.h"
@@ -505,7 +506,8 @@ static void test_newest_verdict_decides(void **state)
     submit(verdict_at(3, "NO THREAT (retrospective verdict)"));
     submit(delivered("A", 2, "bob@example.com"));
     (void)settle();
-    check_count("threat", 1);
+    check_count("threat", 0);
+    check_count("clean", 2);
     check_alert(NULL);
     CHECK_U64(highest("A", 1, 3).verdicts.count, 2);
 
@@ -628,10 +630,78 @@ static void test_scan_and_withdrawal(void **state)
         CHECK_U64(highest("A", 1, 3).verdicts.count, 2);
         CHECK_U64(highest("A", 2, 1).verdicts.count, 0);
         check_alert(NULL);
+        check_count("threat", 0);
     }
     submit(convicted(3, 4));
     (void)settle();
+    check_count("threat", 5);
     CHECK_U64(highest("A", 2, 2).verdicts.count, 1);
+}
+
+static struct message_record with_both_files(struct message_record record)
+{
+    struct message_attachment *files = arena_alloc(&node.arena, 2, sizeof *files);
+    struct record_observable *digests = arena_alloc(&node.arena, 2, sizeof *digests);
+    for (unsigned i = 0; i < 2; i++) {
+        files[i] = (struct message_attachment){slice_of(i == 0 ? "a.doc" : "b.doc"), digest(i + 1)};
+        digests[i] = (struct record_observable){slice_of("sha256"), digest(i + 1), false};
+    }
+    record.attachments.any = (struct codec_list){files, 2};
+    record.observables.any = (struct codec_list){digests, 2};
+    return record;
+}
+
+static void test_withdrawal_leaves_other_threats(void **state)
+{
+    struct message_record second = with_file(verdict_at(5, "NO THREAT (retrospective verdict)"), 2);
+    (void)state;
+    submit(with_both_files(delivered("A", 1, "ann@corp.test")));
+    submit(with_verdict(delivered("A", 2, "bob@corp.test"), "antivirus positive 'Troj/A'"));
+    /* This scan does not tell which file it means. */
+    submit(with_both_files(convicted(1, 0)));
+    submit(verdict(1));
+    submit(verdict(2));
+    (void)settle();
+    submit(verdict_at(3, "NO THREAT (retrospective verdict)"));
+    for (step(); !file_verdicts_are_idle(node.worker); step()) {
+        if (node.done != NULL) {
+            answer(OK, apply(node.command));
+        }
+        check_count("threat", 3);
+    }
+
+    check_row("the second file is clean, too");
+    second.icid++;
+    submit(second);
+    (void)settle();
+    check_count("threat", 2);
+    check_count("clean", 1);
+}
+
+/* A whole sweep of these messages takes several steps. */
+static void test_new_mail_with_a_common_file(void **state)
+{
+    (void)state;
+    submit_campaign(600);
+    (void)settle();
+    struct message_record held = with_file(mail("B", 1, "ann@corp.test", "quarantined"), 1);
+    held.finished = held.complete = false;
+    file_verdicts_mark(node.worker, node.fixture.store, &node.arena, &held);
+    submit(held);
+    check_count("threat", 601);
+    CHECK_U64(settle(), 1);
+
+    check_row("a record that was not marked");
+    submit(delivered("B", 2, "bob@corp.test"));
+    CHECK(settle() <= 3);
+    check_threat("B", 2, 2);
+
+    check_row("the recipients are counted later");
+    struct file_alert alert;
+    node.now_ms += 60000;
+    (void)settle();
+    CHECK_U64(file_verdicts_alerts(node.worker, node.fixture.at_ms, &alert, 1), 1);
+    CHECK(slice_ends(alert.text, "(601 messages)"));
 }
 
 /* ---- Waiting for the effect, on a loop that has no tick ---- */
@@ -732,15 +802,25 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_node, close_node)
     const struct CMUnitTest tests[] = {
-        TEST(test_verdict_after_mail),       TEST(test_verdict_before_mail),
-        TEST(test_released_after_verdict),   TEST(test_copies),
-        TEST(test_mid_used_again),           TEST(test_campaign),
-        TEST(test_newest_alerts_first),      TEST(test_refused_and_retried),
-        TEST(test_full_list_of_verdicts),    TEST(test_more_files_than_the_table_holds),
-        TEST(test_newest_verdict_decides),   TEST(test_wait_needs_no_tick),
-        TEST(test_wait_ends_without_effect), TEST(test_scan_holds_for_other_mail),
-        TEST(test_recognised_wave),          TEST(test_scan_of_several_files),
+        TEST(test_verdict_after_mail),
+        TEST(test_verdict_before_mail),
+        TEST(test_released_after_verdict),
+        TEST(test_copies),
+        TEST(test_mid_used_again),
+        TEST(test_campaign),
+        TEST(test_newest_alerts_first),
+        TEST(test_refused_and_retried),
+        TEST(test_full_list_of_verdicts),
+        TEST(test_more_files_than_the_table_holds),
+        TEST(test_newest_verdict_decides),
+        TEST(test_wait_needs_no_tick),
+        TEST(test_wait_ends_without_effect),
+        TEST(test_scan_holds_for_other_mail),
+        TEST(test_recognised_wave),
+        TEST(test_scan_of_several_files),
         TEST(test_scan_and_withdrawal),
+        TEST(test_withdrawal_leaves_other_threats),
+        TEST(test_new_mail_with_a_common_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

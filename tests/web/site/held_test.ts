@@ -146,6 +146,7 @@ test('held: a message of a gateway without REST access is released where the nod
     );
     assert.ok(JSON.stringify(site.calls('case.plan')).includes(`"value":"${mid}","serial":"${serial}","since"`));
     await dialog.getByLabel(`It is number ${number}`).check();
+    await dialog.getByLabel('it is a false positive').check();
     await confirm(page);
     await dialog.waitFor({ state: 'detached' });
     assert.deepEqual((await site.appliance('sma')).released, [number]);

@@ -98,6 +98,7 @@ test('help desk: an operator releases one request and declines another', async (
       await page.getByRole('dialog').getByRole('button', { name: 'Decline' }).click();
       await row(second.recipient).waitFor({ state: 'detached' });
       await alert(first.recipient).getByRole('button', { name: 'Release' }).click();
+      await page.getByLabel('it is a false positive').check();
       await page.getByRole('dialog').getByRole('button', { name: 'Release' }).click();
       await page.getByRole('dialog').waitFor({ state: 'detached' });
       await row(first.recipient).waitFor({ state: 'detached' });

@@ -25,7 +25,11 @@ for (const { name: by, press, write } of hands) {
       await press(row.getByRole('button', { name: 'Release' }));
       await write(dialog.getByLabel('Reason'), 'asked for by Maya');
       await press(dialog.getByRole('button', { name: 'Release' }));
-      await page.locator('.notice', { hasText: /Released to maya\.berg@larkfield\.example.*as a threat/ }).waitFor();
+      await atRest(page);
+      assert.deepEqual(site.calls('quarantine.release'), []);
+      await dialog.getByLabel('it is a false positive').check();
+      await press(dialog.getByRole('button', { name: 'Release' }));
+      await page.locator('.notice', { hasText: /Released to maya\.berg@larkfield\.example.*is a threat/ }).waitFor();
       await row.waitFor({ state: 'detached' });
       await atRest(page);
       assert.equal(await page.locator(':focus').innerText(), 'On the gateways now');

@@ -86,7 +86,13 @@ const isOverruled = (act: Act, { barred }: QuarantineMessage) => act === 'releas
 /* A lost answer ends the dialog like any other, so that one more press cannot send it again. */
 async function send(act: Act, search: QuarantineSearch, message: QuarantineMessage, reason: string): Promise<void> {
   const { appliance, id, generation } = message;
-  const params = { search: { ...search, appliance }, id, generation, reason, ...(isOverruled(act, message) && { false_positive: true }) };
+  const params = {
+    search: { ...search, appliance },
+    id,
+    generation,
+    reason,
+    ...(isOverruled(act, message) && { false_positive: true }),
+  };
   const { state, error, error_coded, danger }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer> = await call(
     `quarantine.${act}`,
     params,
