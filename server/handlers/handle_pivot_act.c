@@ -2,7 +2,7 @@
  * Handlers of response actions.
  *
  *     asked before? ─► its first answer
- *     offered by the cloud for this observable? ─► into the state, with the reason ─► carried out once ─► answered
+ *     not an own domain? ─► offered by the cloud for it? ─► into the state, with the reason ─► carried out once
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -16,6 +16,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/own_domains.h"
 #include "protocol/pivot.h"
 #include "store/command.h"
 
@@ -204,6 +205,28 @@ static void on_offer(struct cloud_ask *ask, struct status status)
     call_release(call);
 }
 
+/* A module's action applies to the whole organisation, and muster cannot undo it. */
+static struct status ask_unless_own(struct call *call, const struct rpc_own_domains *own)
+{
+    struct act_state *state = call->state;
+    const struct rpc_own_domain *domain = own_domain_find(own, &state->observable);
+    if (domain != NULL) {
+        return call_fail_unchanged(
+            call,
+            fail_as(STATUS_REFUSED, CODED_ACTION_ON_OWN_DOMAIN(slice_cut(domain->domain, 80))));
+    }
+    state->ask = (struct cloud_ask){.topic = CLOUD_ACTIONS,
+                                    .observable = state->observable,
+                                    .age_max_ms = OFFER_GOOD_MS,
+                                    .arena = &call->arena,
+                                    .result = &state->offer,
+                                    .done = on_offer,
+                                    .argument = call};
+    call_hold(call);
+    cloud_ask(call->daemon->cloud, &state->ask);
+    return OK;
+}
+
 struct status handle_pivot_act(struct call *call, const struct rpc_pivot_act *in)
 {
     struct act_state *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
@@ -217,17 +240,5 @@ struct status handle_pivot_act(struct call *call, const struct rpc_pivot_act *in
     if (!failed(status) && state->observable.internal) {
         status = fail_as(STATUS_INVALID, CODED_INTERNAL_ADDRESS());
     }
-    if (failed(status)) {
-        return status;
-    }
-    state->ask = (struct cloud_ask){.topic = CLOUD_ACTIONS,
-                                    .observable = state->observable,
-                                    .age_max_ms = OFFER_GOOD_MS,
-                                    .arena = &call->arena,
-                                    .result = &state->offer,
-                                    .done = on_offer,
-                                    .argument = call};
-    call_hold(call);
-    cloud_ask(call->daemon->cloud, &state->ask);
-    return OK;
+    return failed(status) ? status : learn_own_domains(call, ask_unless_own);
 }

@@ -92,10 +92,9 @@ static struct status find_scan(struct store *store, struct arena *arena, struct 
             struct message_record record;
             status =
                 codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, arena, &record);
-            if (!failed(status) && record.start_ms >= since_ms &&
-                file_is_convicted(&record, sha256)) {
-                *at_ms = record.start_ms;
-            }
+            const bool convicts = !failed(status) && record.start_ms >= since_ms &&
+                                  file_is_convicted(&record, sha256);
+            *at_ms = convicts ? record.start_ms : 0;
         }
     } while (!failed(status) && *at_ms == 0 && query.before_sequence != 0 &&
              ++page_count < SCAN_PAGES_MAX);

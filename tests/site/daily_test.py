@@ -232,10 +232,10 @@ def check_own_domains(site: Installation) -> None:
     for value, is_own in ((f"www.{DOMAINS[0]}", True), ("bücher.example", True), (f"not{DOMAINS[0]}", False)):
         action = json.loads(site.run("muster", "pivot", "menu", value, "--yes", "-o", "json"))["actions"][0]["action"]
         for is_repeated in (False, True):
-            site.node.muster("pivot", "act", value, action, "--yes", "--reason", "a test")
+            site.node.muster("pivot", "act", value, action, "--yes", "--reason", "a test", expect=3 if is_own else 0)
             warnings = site.world.cli_outputs[-1][2]
-            check(("is your own domain" in warnings, "Already done" in warnings) == (is_own, is_repeated),
-                  f"{value}: {warnings}")
+            said = "is your own domain" in warnings, "Already done" in warnings
+            check(said == (is_own, is_repeated and not is_own), f"{value}: {warnings}")
 
 
 def check_case(site: Installation) -> None:

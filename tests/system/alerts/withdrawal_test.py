@@ -27,7 +27,8 @@ def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
     wait_for("the withdrawal", lambda: withdrawn in verdicts(node, 1))
     for search in "class:threat", "verdict:malware", "threat:W32.Late":
         query = {"key": "query", "value": f"class:mail {search}"}
-        assert (node.call("records.search", query).get("records", []), node.call("report.count", query)["count"]) == ([], 0)
+        assert not node.call("records.search", query).get("records"), search
+        assert node.call("report.count", query)["count"] == 0, search
     assert "Malware" not in node.muster("delivery", "search", "ann@corp.example")
 
     feed.mail("MX", ["MID 1 released from all quarantines", *DELIVERED.format(mid=1).splitlines(),

@@ -68,6 +68,9 @@ def actions(cluster, node, action):
     check(told(node, *act, "phishing of May")["state"] == "done", "an action")
     node.muster(*act, "", expect=2)
     node.muster("pivot", "act", "sender.example", "no such", "--yes", "--reason", "x", expect=3)
+    node.muster("domain", "set", "corp.example")
+    said = node.muster("pivot", "act", "www.corp.example", action, "--yes", "--reason", "x", expect=3)
+    check("your own domain" in said, "an action on an own domain")
     check(executions(cluster) == 1, "one execution")
     line = told(node, "audit", "list", "--method", "action_ask")["lines"][-1]
     check(line["comment"] == "phishing of May" and line["target"] == "Block this domain: sender.example", f"{line}")

@@ -41,7 +41,7 @@ def test_a_verdict_of_phishing_counts_until_it_is_withdrawn(world: World) -> Non
     expect_threats(cluster, [1, 2], [3, 900, 901])
     contains(node.muster("records", "show", "2", "-o", "json"), "An analyst has judged it phishing, in alert 1.")
     # This message is not held, so only its record tells the help desk.
-    (shown,) = cluster.call("delivery.search", {"recipient": "u2@corp.example"})["messages"]
+    (shown,) = cluster.call("delivery.search", {"to": "u2@corp.example"})["messages"]
     check_equal("the help desk", (shown["danger"]["text"], shown["barred"]), ("Known phishing: do not open.", True))
     node.muster("alert", "reopen", "1")
     expect_threats(cluster, [], [1, 2, 3, 900, 901])

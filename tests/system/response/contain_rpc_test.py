@@ -187,15 +187,16 @@ def test_every_view_names_the_danger(campaign: Campaign) -> None:
                  21: None, 22: None})
     release = "quarantine", "release", "Policy", "mx1"
     for number, danger in ("114", "Malware"), ("113", "Known phishing"):
-        contains(node.muster(*release, number, "--reason", "r", "--yes", expect=EXIT_REFUSED), danger, "--false-positive")
+        contains(node.muster(*release, number, "--reason", "r", "--yes", expect=EXIT_REFUSED),
+                 danger, "--false-positive")
         contains(refusal(node, "quarantine.release", single(int(number) - 100)), danger)
         contains(said(*release, number, "--reason", "Checked", "--yes", "--false-positive"), f"Warning: {danger}")
     contains(node.muster("audit", "list"), "despite malware", "despite known phishing")
     check("Warning" not in said(*release, "121", "--reason", "Expected", "--yes"), "honest mail has a warning")
     # The first run must not take off the mark that stops the second.
     for _ in range(2):
-        contains(node.muster("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r", "--yes",
-                             expect=EXIT_LEFT), "it may be dangerous")
+        contains(node.muster("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r",
+                             "--yes", expect=EXIT_LEFT), "it may be dangerous")
     check_equal("released", campaign.gateway.state()["released"], [114, 113, 121])
 
 
@@ -203,9 +204,9 @@ def test_every_view_names_the_danger(campaign: Campaign) -> None:
 def test_half_of_a_split_email_is_as_dangerous_as_the_other(campaign: Campaign, finding: str) -> None:
     """MID 14 is split into 15 and 16. Only the policy of 16 scans."""
     node = campaign.node
-    split = "".join(f"MID {mid} was split creating MID {copy} due to a per-recipient policy P{copy} in the inbound table\n"
+    split = "".join(f"MID 14 was split creating MID {copy} due to a per-recipient policy P{copy} in the inbound table\n"
                     f"MID {copy} ICID 0 From: <{SENDER}>\nMID {copy} ICID 0 RID 0 To: <user{copy}@corp.example>\n"
-                    for mid, copy in ((14, 15), (14, 16)))
+                    for copy in (15, 16))
     Feed(node).mail("MX1", lines(14, "user15", "MID 14 ICID 14 RID 1 To: <user16@corp.example>\n" + split, subject=BAIT)
                     + HELD.format(mid=15) + "\nMessage finished MID 15 done\n" + finding.format(mid=16)
                     + "Message aborted MID 16 Dropped by antivirus\nMessage finished MID 16 done\n", START_S + 14)
@@ -224,7 +225,8 @@ def test_half_of_a_split_email_is_as_dangerous_as_the_other(campaign: Campaign, 
 def test_the_latest_verdict_on_a_file_decides_a_release(campaign: Campaign) -> None:
     node, file = campaign.node, digest(1)
     hold(campaign, 14, scan_lines(file) + HELD)
-    Feed(node).mail("MX2", lines(1, "bob", scan_lines(file) + DELIVERED) + verdict_line(file, START_S + 60), START_S + 60)
+    Feed(node).mail("MX2", lines(1, "bob", scan_lines(file) + DELIVERED) + verdict_line(file, START_S + 60),
+                    START_S + 60)
     contains(refusal(node, "quarantine.release", single(14)), "Malware")
     Feed(node).mail("MX2", verdict_line(file, START_S + 120, "CLEAN"), START_S + 120)
     wait_for("the withdrawal", lambda: not node.call(

@@ -106,19 +106,20 @@ test('contain: a second report adds to the first case, and a link is blocked for
   });
 });
 
-test('contain: without a tick only the case is saved, and a release blocks nothing', async () => {
+test('contain: without a tick only the case is saved, and a release spares threats and blocks nothing', async () => {
   await site.willChange();
   await site.visit(ANALYST, async page => {
     const dialog = await openPlan(page);
     await dialog.getByLabel('like the reported email').uncheck();
     await dialog.getByText('Only the case is saved.').waitFor();
     await dialog.getByLabel('like the reported email').check();
-    await dialog.getByLabel('Release 3 held copies').check();
+    await dialog.getByLabel('Release 0 held copies').check();
+    await dialog.getByText('Only the case is saved.').waitFor();
     await dialog.getByLabel('Title of the case').fill('Our own drill');
     await dialog.getByLabel('Reason').fill('An exercise');
     await dialog.locator('[type=submit]').click();
-    await completed(page, 3);
-    assert.equal((await site.appliance<{ released: number[] }>('sma')).released.length, 3);
+    await dialog.getByText('3 other copies are left alone.').waitFor();
+    assert.deepEqual((await site.appliance('sma')).released, []);
     assert.deepEqual([await blocklists('muster_senders'), await blocklists('muster_urls')], [[], []]);
     await dialog.getByRole('link', { name: 'Open the case' }).click();
     await page.getByRole('heading', { name: 'Our own drill' }).waitFor();

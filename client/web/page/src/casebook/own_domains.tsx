@@ -25,7 +25,6 @@ export function useOwnDomains() {
   const { value, error } = useReply('domain.list', {});
   return {
     waiting: exists('domain.list') && !value && !error,
-    failed: Boolean(error) && !value,
     areNone: Boolean(value) && !value?.domains?.length,
     /* The own domain that an observable is, or lies below or above. */
     find: (observable: Observable) => {
