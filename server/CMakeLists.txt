@@ -409,6 +409,7 @@ add_room(server
         handlers/handle_search.c
         handlers/handle_session.c
         handlers/handle_show.c
+        handlers/email_danger.c
         handlers/held_dangers.c
         handlers/password.c
         handlers/session.c

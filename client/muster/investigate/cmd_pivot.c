@@ -18,7 +18,6 @@
 #include "protocol/methods.h"
 #include "protocol/pivot.h"
 #include "protocol/withheld.h"
-#include "site/cmd_domain.h"
 
 /* Modules of others take their time; the daemon gives up a little earlier. */
 #define MENU_PATIENCE_MS 65000U
@@ -426,17 +425,10 @@ int cmd_show_action(struct cli *cli, const struct rpc_pivot_answer *answer)
 static void warn_of_action(struct cli *cli, const struct record_observable *observable,
                            const struct rpc_pivot_action *action)
 {
-    const struct rpc_own_domains own = cmd_own_domains(cli);
-    const struct rpc_own_domain *domain = own_domain_find(&own, observable);
     const struct rpc_pivot_history params = {.value = observable->value};
     struct rpc_pivot_answers history = {0};
     struct connection_error error;
     char time[OUTPUT_TEXT_SIZE];
-    if (domain != NULL) {
-        (void)fprintf(stderr,
-                      "WARNING: %s is your own domain. This may cut off your own mail or sites.\n",
-                      output_safe(&cli->arena, domain->domain));
-    }
     const bool is_known = !failed(cli_try(cli, RPC_PIVOT_HISTORY, &params, &history, &error));
     const struct rpc_pivot_answer *rows = history.actions.items;
     for (size_t i = 0; is_known && i < history.actions.count; i++) {

@@ -432,7 +432,12 @@ def test_a_click_before_the_mail_counts(site: Site) -> None:
 
 def test_guesses_and_faults_are_told(site: Site) -> None:
     one_step(site)
-    done = site.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
+    release = f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed"
+    # Case 1 calls it phishing, until a person names its group.
+    (group,) = site.contain(*release, "--check")["plan"]["groups"]
+    site.contain(*release, "--group", group["id"], *ACT, expect=EXIT_LEFT)
+    wait_for("the mark is off", lambda: not site.contain(*release, "--check")["plan"]["copies"][0]["barred"])
+    done = site.contain(*release, *ACT)
     check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
                 ["release"])
     check_equal("released", site.one.state()["released"], [103])
@@ -621,10 +626,11 @@ def test_a_copy_in_several_quarantines(site: Site) -> None:
         check_equal(f"{act} from {count}", len(site.two.state()["quarantined"]), left)
     contains(str(done["items"]), "the quarantine Unlogged has it too")
     case = site.contain(hold(263, 2), "--held", "keep", "--block", "none", *ACT)["case"]
-    contains(site.world.muster(site.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
+    overruled = "--false-positive", *ACT
+    contains(site.world.muster(site.node, "quarantine", "release", "Policy", "mx2", "7", *overruled)[2],
              "until the quarantine Virus releases it")
     contains(site.node.muster("case", "report", case), "Release message 7", "1 of them was not deleted")
-    site.node.muster("quarantine", "release", "Virus", "mx2", "7", *ACT)
+    site.node.muster("quarantine", "release", "Virus", "mx2", "7", *overruled)
     check("of them" not in site.node.muster("case", "report", case), "both have released it")
 
 

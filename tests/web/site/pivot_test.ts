@@ -14,7 +14,7 @@ async function makeCase(...more: { type: string; value: string }[]): Promise<voi
   await site.call('case.new', { title: 'Invoice phishing', observables: [{ type: 'domain', value: HOST }, ...more] });
 }
 
-test('pivot: blocking an own domain needs a tick, and what is blocked says so', async () => {
+test('pivot: blocking an own domain is refused, and what is blocked says so', async () => {
   await makeCase();
   await site.visit({ who: 'admin', at: 'system/domains' }, async page => {
     await page.getByRole('button', { name: 'Set domains' }).click();
@@ -30,12 +30,11 @@ test('pivot: blocking an own domain needs a tick, and what is blocked says so', 
     const pivot = page.getByRole('main').getByRole('button', { name: `Pivot menu for ${HOST}`, exact: true });
     await pivot.click();
     await page.getByRole('button', { name: /Block this domain/ }).click();
-    await page.getByText(`mail.${HOST} is your own domain.`).waitFor();
     await page.getByLabel('Reason').fill('a test');
     const block = page.getByRole('button', { name: 'Block this domain', exact: true });
     await block.click();
-    await page.getByLabel('Act on my own domain').check();
-    assert.deepEqual(site.calls('pivot.act'), []);
+    await page.getByText(`mail.${HOST} is your own domain`).waitFor();
+    await site.muster(['domain', 'set', 'other.example']);
     await block.click();
     await page.getByRole('cell', { name: /Umbrella: Block this domain – completed/ }).waitFor();
     await pivot.click();

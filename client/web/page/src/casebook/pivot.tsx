@@ -27,7 +27,6 @@ import { ActOnRecord, type RecordAct } from './held_act';
 import { Item } from './menu_item';
 import { MessageMenu } from './message_menu';
 import { isAddress, pivot, VerdictMark } from './observable';
-import { useOwnDomains } from './own_domains';
 import {
   actionName,
   isDoneToValue,
@@ -370,8 +369,6 @@ function Respond({
   onClose: () => void;
 }) {
   const [reason, setReason] = useState('');
-  const domains = useOwnDomains();
-  const own = domains.find(of);
   return (
     <Dialog
       title={
@@ -381,8 +378,6 @@ function Respond({
       }
       ok={plain(action.title, 40)}
       does="pivot.act"
-      danger={Boolean(own)}
-      off={domains.waiting && t('act_count_unknown')}
       onOk={async () => {
         const answer = await call('pivot.act', {
           observable: of,
@@ -398,19 +393,6 @@ function Respond({
       }}
       onClose={onClose}
     >
-      {own && (
-        <div class="note bad" role="alert">
-          <Icon name="warn" />
-          <div>
-            {t('own_warning', { domain: plain(own) })}
-            <label class="tick">
-              <input type="checkbox" required />
-              {t('own_confirm')}
-            </label>
-          </div>
-        </div>
-      )}
-      {domains.failed && <p class="danger">{t('own_unknown')}</p>}
       <Done of={of} />
       {action.about && <p>{plain(action.about, 500)}</p>}
       <p>{t('act_for_all', { module: plain(action.module) })}</p>

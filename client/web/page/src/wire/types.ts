@@ -1652,6 +1652,7 @@ export interface Tables {
     malware: boolean;
     key: string;
     danger: Coded;
+    barred: boolean;
     exit: Time;
     exit_action: string;
   };
@@ -2158,6 +2159,7 @@ export interface Tables {
     from_header: boolean;
     exit: Time;
     danger: Coded;
+    barred: boolean;
   };
   quarantine_copy: {
     search: QuarantineSearch;
@@ -2176,6 +2178,7 @@ export interface Tables {
     request_id?: string;
     generation: number;
     case?: string;
+    false_positive?: boolean;
   };
   remedy_batch: {
     items?: RemedyItem[];

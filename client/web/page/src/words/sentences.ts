@@ -1922,6 +1922,7 @@ export const sentences = {
   held_gateway: ['Came from the gateway', '隔離元のゲートウェイ'],
   held_number: ['number {id}', '番号 {id}'],
   held_this_one: ['It is number {id}', '番号 {id} を選択'],
+  held_false_positive: ['I have checked that it is a false positive', '誤検知であることを確認しました'],
   held_not_repeated: [
     'muster does not send it again. Ask the gateway whether the message is still there.',
     'muster は再送しません。メッセージが残っているかどうかをゲートウェイに問い合わせてください。',
@@ -2175,18 +2176,9 @@ export const sentences = {
   own_none: ['None is known yet.', 'まだありません。'],
   own_edit: ['Set domains …', 'ドメインを設定…'],
   own_field: ['Domains, separated by spaces', 'ドメイン（スペース区切り）'],
-  own_warning: [
-    '{domain} is your own domain. This may cut off your own mail or sites.',
-    '{domain} は自組織のドメインです。自組織のメールやサイトが使えなくなるおそれがあります。',
-  ],
-  own_confirm: ['Act on my own domain', '自組織のドメインに対して実行する'],
   remedy_no_own: [
     'muster knows none of your own domains, so it cannot refuse them. An administrator can set them under System.',
     '自組織のドメインが未設定のため、誤ったブロックを防げません。管理者が「システム」で設定できます。',
-  ],
-  own_unknown: [
-    'It could not be checked whether this is one of your own domains.',
-    '自組織のドメインかどうかを確認できませんでした。',
   ],
   case_did_acted: ['{by} requested {detail}', '{by} が {detail} を依頼'],
 
