@@ -12,6 +12,7 @@
 #include "merge/message_story.h"
 #include "node/view_text.h"
 #include "protocol/header_address.h"
+#include "reports/public_suffix.h"
 #include "search/message_copies.h"
 #include "search/shared_ids.h"
 #include "store/moves.h"
@@ -54,10 +55,23 @@ static bool is_chosen(const struct lister *lister, const struct wave_member *mem
 
 /* ---- Copies ---- */
 
+/* If the log says nothing of the From header, the envelope sender stands in: bounce@mail.evil.example gives evil.example. */
+static struct slice expect_from_domain(struct arena *arena, const struct message_record *record)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain = record_logged_from_domain(record);
+    const struct slice envelope = record_address_domain(record->sender);
+    if (domain.size == 0 && envelope.size > 0 &&
+        record_key_normalise(RECORD_KEY_DOMAIN, envelope, buffer, &domain)) {
+        return arena_copy(arena, public_suffix_site(domain));
+    }
+    return domain;
+}
+
 static struct move_copy describe_message(struct arena *arena, const struct wave_member *member,
                                          const struct message_record *record)
 {
-    const struct slice domain = record_logged_from_domain(record);
+    const struct slice domain = expect_from_domain(arena, record);
     struct move_copy copy = {.serial = member->message.serial,
                              .mid = record->mid,
                              .start_ms = record->start_ms,

@@ -5,8 +5,6 @@
  */
 #include "move_match.h"
 
-#include <ctype.h>
-
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/removal.h"
@@ -27,58 +25,70 @@ static bool has_from(const struct move_copy *copy, const struct graph_message *m
     if (slice_skip(&domain, "@")) {
         return record_is_in_domain(record_address_domain(message->from), domain);
     }
-    return copy->from.size == 0 || slice_equal_caseless(copy->from, message->from);
+    return copy->from.size > 0 && slice_equal_caseless(copy->from, message->from);
 }
 
-/* A person's "Re:", "AW :", "Re[2]:" or "返信：" makes another mail. "SECURE:" only ends like one. */
-static bool ends_in_reply(struct slice prefix)
+/* Skips the first of the texts that `rest` begins with. */
+static bool skip_any(struct slice *rest, const char *const *texts)
 {
-    static const char *const words[] = {"re",   "fw",   "fwd",   "aw",     "wg",   "tr",   "rv",
-                                        "res",  "enc",  "r",     "i",      "rif",  "sv",   "vs",
-                                        "vb",   "vl",   "antw",  "doorst", "odp",  "pd",   "ynt",
-                                        "ilt",  "Отв",  "Ответ", "返信",   "転送", "回复", "答复",
-                                        "转发", "回覆", "轉寄",  "회신",   "답장", "전달"};
-    if (!slice_ends(prefix, ":") && !slice_ends(prefix, "：")) {
-        return false;
+    while (*texts != NULL && !slice_skip_caseless(rest, *texts)) {
+        texts++;
     }
-    prefix.size -= slice_ends(prefix, ":") ? 1 : strlen("：");
-    while (slice_ends_among(prefix, " []()0123456789") || slice_ends(prefix, "\u00A0")) {
-        prefix.size -= slice_ends(prefix, "\u00A0") ? strlen("\u00A0") : 1;
-    }
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        const size_t start = number_minus(prefix.size, strlen(words[i]));
-        if (slice_ends_caseless(prefix, words[i]) &&
-            (start == 0 || !isalpha(((const unsigned char *)prefix.data)[start - 1]))) {
+    return *texts != NULL;
+}
+
+static bool skip_sign(struct slice *rest)
+{
+    static const char *const signs[] = {":", "*", "|", "-", "：", NULL};
+    return skip_any(rest, signs);
+}
+
+/* Without brackets, only its words tell a tag from a person's "Re:" or "Contract -". A word stands before those that
+ * it begins with. */
+static bool skip_tag_word(struct slice *rest)
+{
+    static const char *const words[] = {
+        "external", "externe", "externo", "extern",    "ext",  "esterno", "outside", "sender",
+        "email",    "mail",    "caution", "suspected", "spam", "warning", "secure",  "外部",
+        "社外",     "メール",  "注意",    "警告",      "迷惑", NULL};
+    return skip_any(rest, words);
+}
+
+static bool skip_brackets(struct slice *rest)
+{
+    static const char *const pairs[][2] = {{"[", "]"},   {"(", ")"},   {"<", ">"},   {"{", "}"},
+                                           {"【", "】"}, {"［", "］"}, {"（", "）"}, {"＜", "＞"}};
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        if (slice_begins(*rest, pairs[i][0]) && slice_has(*rest, pairs[i][1])) {
+            (void)slice_take_until(rest, pairs[i][1]);
             return true;
         }
     }
     return false;
 }
 
-/* A gateway or a transport rule may put "EXTERNAL: ", "[EXTERNAL] - " or "*** SPAM *** " in front. */
-static bool ends_like_tag(struct slice prefix)
+/* A gateway or a transport rule may put "EXTERNAL: ", "[Partner] - " or "*** SPAM *** " in front. */
+static bool skip_tag(struct slice *rest)
 {
-    static const char *const wide_signs[] = {"】", "］", "）", "＞", "："};
-    bool ends = slice_ends_among(prefix, ":*)>}|-");
-    for (size_t i = 0; i < sizeof wide_signs / sizeof wide_signs[0]; i++) {
-        ends |= slice_ends(prefix, wide_signs[i]);
+    static const char *const blanks[] = {" ", "\t", "\u00A0", "\u3000", NULL};
+    while (skip_any(rest, blanks) || skip_tag_word(rest)) {
     }
-    return ends;
+    return skip_brackets(rest) || skip_sign(rest);
 }
 
 static bool has_subject(const struct move_copy *copy, const struct graph_message *message)
 {
-    bool fits =
-        copy->subject.size == 0 || held_likeness_of_subjects(message->subject, copy->subject);
-    for (size_t size = 1; !fits && size < message->subject.size; size++) {
-        const struct slice prefix = slice_part(message->subject, 0, size);
-        if (ends_in_reply(prefix)) {
+    struct slice rest = message->subject;
+    /* Any subject in brackets would pass as a tag before an empty one. */
+    if (slice_strip(copy->subject, " \t", "").size == 0) {
+        return slice_strip(rest, " \t", "").size == 0;
+    }
+    while (!held_likeness_of_subjects(rest, copy->subject)) {
+        if (!skip_tag(&rest)) {
             return false;
         }
-        fits = ends_like_tag(prefix) &&
-               held_likeness_of_subjects(slice_after(message->subject, size), copy->subject);
     }
-    return fits;
+    return true;
 }
 
 /* The code of the first difference; NULL if the message fits. */

@@ -3,8 +3,9 @@
  *
  * The sender chooses the Message-ID, and can copy that of an honest mail. From and subject can be forged too, but the
  * time of arrival cannot. So a message *fits* a copy only if the ID is the same byte for byte, it arrived within ten
- * minutes of the logged delivery, and it has the From address and the subject as far as those were logged. The subject
- * may have gained tags such as [EXTERNAL]. Drafts and sent mail are skipped.
+ * minutes of the logged delivery, and it has the logged sender and subject. The subject may have gained tags such as
+ * [EXTERNAL]. What the log lacks agrees with nothing: a copy without a sender fits no message, and one without a subject
+ * fits only a message that has none. Drafts and sent mail are skipped.
  *
  * Nothing moves in a mailbox if a message with that ID fits no copy of the campaign, or if more messages fit than were
  * delivered. For example, Ann has an invoice <7@shop> of Monday, and the phishing of Friday has the same ID. The

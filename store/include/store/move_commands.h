@@ -54,7 +54,7 @@ struct move_copy {
     uint64_t delivered_ms;
     bool is_time_rough;
     struct slice message_id;
-    /* The address in the From header, or "@" and its domain. Like the subject, it is empty if it was not logged. */
+    /* The address in the From header, or "@" and its domain, or else the envelope sender's. Empty if none was logged. */
     struct slice from;
     struct slice subject;
     /* Why the logs alone forbid the move; empty if they do not. */

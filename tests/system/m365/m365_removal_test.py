@@ -317,7 +317,7 @@ def test_tags_and_microsofts_reading_of_japanese_leave_no_doubt(site: Site, node
     tags = ["", "[EXT]: ", "[EXTERNAL] - ", "EXT | ", "<External> ", "{External} ", "［外部］", "外部：", "SECURE: ",
             "EXTERNAL: ", "EXTERNAL SENDER: "]
     replies = ["RE: ", "[EXT] Fwd: ", "Please ", "AW: ", "WG: ", "返信: ", "転送：", "RE\u00a0: ", "Re[2]: ", "SV: ",
-               "EXTERNAL: AW: ", "AW: [EXT] "]
+               "EXTERNAL: AW: ", "AW: [EXT] ", "Contract 2027 - ", "Signed: ", "Extra: ", "Contract (signed) "]
     for number, prefix in enumerate(tags + replies):
         site.phish(f"user{number}", subject=f"{prefix}\uff5e\uff0d重要")
     site.log = [one.replace(BAIT, "=?iso-2022-jp?B?GyRCIUEhXT1FTVcbKEI=?=") for one in site.log]
@@ -325,6 +325,24 @@ def test_tags_and_microsofts_reading_of_japanese_leave_no_doubt(site: Site, node
     node.call("case.confirm", site.confirmation())
     assert site.results() == {f"user{number}": "removed" if prefix in tags else "in_doubt"
                               for number, prefix in enumerate(tags + replies)}
+
+
+def test_what_the_log_lacks_is_no_agreement(site: Site, node: Node) -> None:
+    """No log has the From header's domain. For each mailbox: what is logged, what is there, and the result."""
+    mails = {"ann": ({"sender": "bounce@Mail.Evil.example"}, {}, "removed"),
+             "bob": ({}, {"sender": "ceo@corp.example"}, "in_doubt"),
+             "cy": ({"sender": ""}, {}, "in_doubt"),
+             "dee": ({"subject": ""}, {"subject": ""}, "removed"),
+             "eve": ({"subject": ""}, {"subject": "Signed contract"}, "in_doubt"),
+             "fay": ({"subject": ""}, {"subject": "[Signed contract]"}, "in_doubt")}
+    for mid, (name, (logged, shown, _)) in enumerate(mails.items(), 1):
+        end = f"MID {mid} Message-ID '<{mid}@evil.example>'\n{DELIVERED}"
+        site.log.append(stamped(START_S, lines(mid, name, end, **{"subject": BAIT, **logged})))
+        site.put(name, f"<{mid}@evil.example>", **shown)
+    site.feed()
+    groups = [word for one in node.call("case.plan", QUERY)["groups"] for word in ("--group", one["id"])]
+    node.muster(*CONTAIN, *groups, *ACT, expect=WARNING)
+    assert site.results() == {name: result for name, (_, _, result) in mails.items()}
 
 
 def test_a_full_export_queue_is_named_as_what_a_removal_waits_for(world: World) -> None:
