@@ -9,6 +9,7 @@
 
 #include "account_habit.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "case_watches.h"
 #include "convicted_files.h"
@@ -20,10 +21,21 @@
 #include "protocol/record_route.h"
 #include "reports/malware.h"
 #include "store/alert_commands.h"
+#include "store/imports.h"
 #include "watch_set.h"
 
 #define LOOK_MS 250U
 #define PAGE_COUNT 256U
+
+/* An import is about the past, so only its last day counts. */
+#define IMPORT_NEWS_MS UINT64_C(86400000)
+/* Live lines count after an outage of a long weekend, too. But a new service may begin with months of old logs. */
+#define LIVE_NEWS_MS (7 * IMPORT_NEWS_MS)
+
+/* The watch that is built in. The web interface words its alerts by this name. */
+#define PHISHING_WATCH "delivered-phishing"
+#define PHISHING_TERM "verdict:phishing"
+#define PHISHING_SEARCH PHISHING_TERM " result:delivered not delivery:disarmed"
 
 /* The next gateway's log may be stored so much later than that of the first. */
 #define NEXT_GATEWAY_WAIT_MS 30000U
@@ -31,7 +43,7 @@
 /* Of one message, one after the other. */
 #define REWRITES_MAX 4
 
-/* Each watch, each file, a case and the account. */
+/* Each watch, each file, a case or phishing, and the account. */
 #define RECORD_FINDINGS_COUNT (STORE_WATCHES_MAX + MESSAGE_ATTACHMENTS_MAX + 2)
 _Static_assert(STORE_FINDINGS_MAX >= 2 * RECORD_FINDINGS_COUNT, "a look has space for a record");
 
@@ -45,7 +57,13 @@ struct looker {
     bool is_prepared;
     struct watch_set watches;
     struct case_watches cases;
+    struct search_terms phishing;
     struct codec_list alerts;
+    /* Of struct import_span. They are read when a record needs them, and are whole up to `imports_through`. */
+    struct codec_list imports;
+    uint64_t imports_through;
+    /* The last sequence of the page that is looked at. */
+    uint64_t page_end;
     /* Each may become a finding at the end. */
     struct account_activity accounts[STORE_FINDINGS_MAX];
     size_t account_count;
@@ -296,31 +314,73 @@ static struct status add_hit(struct looker *looker, const struct watch_view *wat
     return status;
 }
 
-/* `hits` are those of the stored watches. One of them that follows the same case has raised the alert already. */
-static struct status look_for_case(struct looker *looker, const struct change *change,
-                                   const struct watch_hit *hits)
+/* A removed copy counts as found, so that putting it back is no new delivery. */
+static struct message_record without_removals(const struct message_record *message)
 {
-    struct watch_hit hit;
-    struct watch_hit earlier;
-    const struct watch_view *watch =
-        case_watches_match(&looker->cases, change->view, change->after, change->scratch, &hit);
-    if (watch == NULL) {
+    struct message_record whole = *message;
+    whole.removals = (struct slice){0};
+    return whole;
+}
+
+/* `hits` are those of the stored watches. One of them may have the built-in watch's name, and so take its place. */
+static bool is_phishing_watched(const struct watch_set *set, const struct watch_hit *hits)
+{
+    bool found = false;
+    for (size_t i = 0; i < set->count && !found; i++) {
+        const struct watch_view *watch = &set->watches[i].watch;
+        found = slice_is(watch->name, PHISHING_WATCH) ||
+                (hits[i].matches && slice_has(watch->search, PHISHING_TERM));
+    }
+    return found;
+}
+
+static struct status look_for_phishing(struct looker *looker, const struct change *change,
+                                       const struct watch_hit *hits)
+{
+    if (is_web(change->after) || !search_terms_match(&looker->phishing, change->after) ||
+        has_delivered_malware(change->after) || is_phishing_watched(&looker->watches, hits)) {
         return OK;
     }
+    const struct watch_view watch = {.name = slice_of(PHISHING_WATCH),
+                                     .search = slice_of(PHISHING_SEARCH)};
+    bool was_found = false;
+    if (change->before != NULL) {
+        const struct message_record before = without_removals(change->before);
+        was_found = search_terms_match(&looker->phishing, &before);
+    }
+    return add_hit(looker, &watch, &(struct watch_hit){0}, change, was_found);
+}
+
+/* `watch` is the case's own, and `hits` are those of the stored watches. One of them that follows the same case has
+ * raised the alert already. */
+static struct status add_case_hit(struct looker *looker, const struct watch_view *watch,
+                                  const struct watch_hit *hit, const struct change *change,
+                                  const struct watch_hit *hits)
+{
+    struct watch_hit earlier;
     for (size_t i = 0; i < looker->watches.count; i++) {
         if (hits[i].matches && looker->watches.watches[i].watch.casebook == watch->casebook) {
             return OK;
         }
     }
     if (change->before == NULL) {
-        return add_hit(looker, watch, &hit, change, false);
+        return add_hit(looker, watch, hit, change, false);
     }
-    /* A removed copy counts as found, so that putting it back is no new delivery. */
-    struct message_record before = *change->before;
-    before.removals = (struct slice){0};
+    const struct message_record before = without_removals(change->before);
     const bool was_found = case_watches_match(&looker->cases, change->view, &before,
                                               change->scratch, &earlier) != NULL;
-    return add_hit(looker, watch, &hit, change, was_found);
+    return add_hit(looker, watch, hit, change, was_found);
+}
+
+/* Phishing that an open case hears of needs no second alert. */
+static struct status look_for_case_or_phishing(struct looker *looker, const struct change *change,
+                                               const struct watch_hit *hits)
+{
+    struct watch_hit hit;
+    const struct watch_view *watch =
+        case_watches_match(&looker->cases, change->view, change->after, change->scratch, &hit);
+    return watch != NULL ? add_case_hit(looker, watch, &hit, change, hits)
+                         : look_for_phishing(looker, change, hits);
 }
 
 static struct status look_for_watched(struct looker *looker, const struct change *change)
@@ -339,7 +399,7 @@ static struct status look_for_watched(struct looker *looker, const struct change
             status = add_hit(looker, &set->watches[i].watch, &after[i], change, was_found);
         }
     }
-    return failed(status) ? status : look_for_case(looker, change, after);
+    return failed(status) ? status : look_for_case_or_phishing(looker, change, after);
 }
 
 /* ---- Accounts ---- */
@@ -401,12 +461,61 @@ static struct status judge_account(struct looker *looker, struct account_activit
 
 /* ---- Records ---- */
 
-static struct status is_news(const struct alert_look *look, const struct record_view *view,
-                             struct arena *arena, bool *out)
+enum news {
+    NEWS_NONE,
+    /* The record is of old mail, but the verdict on one of its files is not old. */
+    NEWS_VERDICT,
+    NEWS_LINES,
+};
+
+/* Keeps only the spans that may have records of the last LIVE_NEWS_MS. */
+static struct status read_imports(struct looker *looker)
 {
+    struct alert_look *look = looker->look;
+    struct codec_list all = {0};
+    const struct status status =
+        store_import_spans(look->store, &look->arena, (struct slice){0}, (struct slice){0}, &all);
+    struct import_span *spans = all.items;
+    looker->imports = (struct codec_list){spans, 0};
+    looker->imports_through = number_max(look->last, looker->page_end);
+    for (size_t i = 0; !failed(status) && i < all.count; i++) {
+        if (spans[i].stored_at_ms + 2 * LIVE_NEWS_MS >= look->now_ms) {
+            spans[looker->imports.count++] = spans[i];
+        }
+    }
+    return status;
+}
+
+/* Whether lines of the record's appliance count, which began at `first_ms` and ended at `last_ms`. An import is known
+ * by its period, because the revisions that the leader adds to its mail are not among its sequences. */
+static struct status is_recent(struct looker *looker, const struct record_view *view,
+                               uint64_t first_ms, uint64_t last_ms, bool *out)
+{
+    const uint64_t now_ms = looker->look->now_ms;
+    *out = last_ms + LIVE_NEWS_MS >= now_ms;
+    if (!*out || last_ms + IMPORT_NEWS_MS >= now_ms) {
+        return OK;
+    }
+    const struct status status =
+        view->sequence > looker->imports_through ? read_imports(looker) : OK;
+    const struct import_span *spans = looker->imports.items;
+    for (size_t i = 0; i < looker->imports.count && *out; i++) {
+        *out = first_ms < spans[i].oldest_ms || first_ms > spans[i].newest_ms ||
+               !slice_equal(spans[i].serial, view->serial);
+    }
+    return status;
+}
+
+static struct status find_news(struct looker *looker, const struct record_view *view,
+                               struct arena *arena, enum news *out)
+{
+    const struct alert_look *look = looker->look;
+    const uint64_t first_ms = view->observed_at_ms;
     struct message_record record;
-    *out = false;
-    if (view->kind != RECORD_MESSAGE && view->observed_at_ms + ALERT_NEWS_MS < look->now_ms) {
+    struct convicted_files files;
+    bool counts = false;
+    *out = NEWS_NONE;
+    if (view->kind != RECORD_MESSAGE && first_ms + LIVE_NEWS_MS < look->now_ms) {
         return OK;
     }
     struct status status =
@@ -415,14 +524,19 @@ static struct status is_news(const struct alert_look *look, const struct record_
         return status;
     }
     /* A scan in a wrong zone may be dated before its message, whose time it is stored with. */
-    const uint64_t last_ms =
-        view->observed_at_ms > record.last_ms ? view->observed_at_ms : record.last_ms;
-    *out = last_ms + ALERT_NEWS_MS >= look->now_ms;
-    if (!*out && record_verdicts_have(record.verdicts.items, record.verdicts.count, "malware")) {
-        struct convicted_files files;
-        status = convicted_files_find(look->store, &record, arena, &files);
-        *out = files.newest_ms + ALERT_NEWS_MS >= look->now_ms;
+    status = is_recent(looker, view, first_ms, number_max(first_ms, record.last_ms), &counts);
+    if (failed(status) || counts) {
+        *out = NEWS_LINES;
+        return status;
     }
+    if (!record_verdicts_have(record.verdicts.items, record.verdicts.count, "malware")) {
+        return OK;
+    }
+    status = convicted_files_find(look->store, &record, arena, &files);
+    if (!failed(status)) {
+        status = is_recent(looker, view, files.newest_ms, files.newest_ms, &counts);
+    }
+    *out = counts ? NEWS_VERDICT : NEWS_NONE;
     return status;
 }
 
@@ -590,14 +704,11 @@ static struct status read_change(struct alert_look *look, struct change *change)
 }
 
 /* Old mail that a verdict has brought back from the archive is new to the cluster. Only the verdict is news. */
-static void imply_before(const struct alert_look *look, struct change *change,
-                         struct message_record *out, struct slice verdicts[MESSAGE_VERDICTS_MAX])
+static void imply_before(struct change *change, struct message_record *out,
+                         struct slice verdicts[MESSAGE_VERDICTS_MAX])
 {
     const struct message_record *after = change->after;
     const struct slice *all = after->verdicts.items;
-    if (change->before != NULL || after->last_ms + ALERT_NEWS_MS >= look->now_ms) {
-        return;
-    }
     *out = *after;
     out->verdicts = (union codec_texts){.items = verdicts};
     for (size_t i = 0; i < after->verdicts.count && i < MESSAGE_VERDICTS_MAX; i++) {
@@ -617,6 +728,9 @@ static struct status prepare(struct looker *looker)
     status = failed(status) ? status : watch_set_init(&looker->watches, watched, &look->arena);
     if (!failed(status)) {
         status = case_watches_read(look->store, &look->arena, &looker->cases);
+    }
+    if (!failed(status)) {
+        status = search_terms_parse(slice_of(PHISHING_SEARCH), &look->arena, &looker->phishing);
     }
     /* On a busy machine, a long list of indicators can take all the time, and leave each look one record. */
     looker->end_ms = clock_monotonic_ms() + LOOK_MS;
@@ -638,8 +752,9 @@ static struct status look_at_record(struct looker *looker, const struct record_v
                                     struct arena *scratch)
 {
     struct change change = {.view = view, .scratch = scratch};
-    bool is_new = false;
-    struct status status = is_news(looker->look, view, scratch, &is_new);
+    enum news news = NEWS_NONE;
+    struct status status = find_news(looker, view, scratch, &news);
+    const bool is_new = news != NEWS_NONE;
     if (!failed(status) && is_new && !looker->is_prepared) {
         status = prepare(looker);
     }
@@ -657,7 +772,9 @@ static struct status look_at_record(struct looker *looker, const struct record_v
     struct message_record earlier;
     struct slice verdicts[MESSAGE_VERDICTS_MAX];
     status = look_for_malware(looker, &change);
-    imply_before(looker->look, &change, &earlier, verdicts);
+    if (news == NEWS_VERDICT && change.before == NULL) {
+        imply_before(&change, &earlier, verdicts);
+    }
     if (!failed(status)) {
         status = look_for_watched(looker, &change);
     }
@@ -678,6 +795,7 @@ static struct status look_at_page(struct looker *looker)
     uint64_t passed = look->through;
     struct status status = store_records_after(look->store, &arena, &passed, PAGE_COUNT, &page);
     const struct record_view *views = page.items;
+    looker->page_end = passed;
     for (size_t i = 0; !failed(status) && i < page.count && !look->has_more; i++) {
         struct arena scratch = {0};
         status = look_at_record(looker, &views[i], &scratch);

@@ -11,9 +11,6 @@
 #include "store/alert_commands.h"
 #include "store/alerts.h"
 
-/* A line that was logged longer ago is of an old log. */
-#define ALERT_NEWS_MS UINT64_C(86400000)
-
 struct alert_look {
     /* The caller sets these, and zeroes the rest. */
     struct store *store;

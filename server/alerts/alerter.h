@@ -3,15 +3,15 @@
  * that happened.
  *
  *     records after the mark ──► alert_look.h ──► findings ──► alerts_raise ──► alerts, and the new mark
- *                                  ├── delivered malware
+ *                                  ├── delivered malware, and delivered mail that the gateway calls phishing
  *                                  ├── watch_set.h       searches, indicators and cases
  *                                  ├── case_watches.h    the campaigns of the open cases
  *                                  └── account_habit.h   an account that sends far beyond its habit
  *
  * A record counts for what it changes: the message is put together without it and with it. So further
  * revisions of a message count nothing twice, and a log that is read again, which stores nothing, counts
- * nothing at all. A record whose last line is older than a day is passed over, unless the verdict on one of
- * its files is newer.
+ * nothing at all. A record is passed over if its last line is older than a week, or of an import and older
+ * than a day. That does not hold if the verdict on one of its files is newer.
  *
  * The state adds a finding to the open alert of the same thing, if one was raised within a day. So a wave is
  * one alert, and what arrives after "done" is a new one.

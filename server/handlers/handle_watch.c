@@ -191,7 +191,6 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
 
 /* Each is rare where the gateways and proxies work, and needs somebody to act. The web interface words them by name. */
 static const char *const offered[][2] = {
-    {"delivered-phishing", "verdict:phishing result:delivered not delivery:disarmed"},
     {"harmful-sites", "class:\"web threat\" result:allowed"},
     {"outgoing-threats", "class:outgoing class:threat"},
 };

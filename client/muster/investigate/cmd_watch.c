@@ -132,7 +132,7 @@ const struct cli_command watch_commands[] = {
         .arguments = {"NAME [SEARCH]...", 1, CLI_ARGUMENTS_MAX},
         .summary =
             "Raise an alert when new mail or web requests match a search, indicators or a case",
-        .example = "muster watch add phishing verdict:phishing result:delivered",
+        .example = "muster watch add macros extension:docm result:delivered",
         .options = CLI_OPTIONS(
             CLI_OPTION("--case", "CASE", "Watch the observables of this case"),
             CLI_OPTION("--indicators", "FILE",

@@ -25,6 +25,7 @@ MINUTE_MS, DAY_MS = 60_000, 86_400_000
 NOW_MS = int(time.time()) * 1000
 EXIT_ERROR, EXIT_USAGE, EXIT_REFUSED = 1, 2, 3
 DIGEST = "ab" * 32
+PHISHING = ["Threat Level=3 Category=Phish Type=Phish"]
 mids = itertools.count(1)
 
 
@@ -55,8 +56,8 @@ def release(held: Record) -> Record:
             "outcomes": [{**held["outcomes"][0], "disposition": "delivered", "at_ms": NOW_MS}]}
 
 
-def submit(cluster: Cluster, records: list[Record]) -> None:
-    cluster.call("records.submit", {"records": records})
+def submit(cluster: Cluster, records: list[Record], **more: Any) -> None:
+    cluster.call("records.submit", {"records": records, **more})
 
 
 def sentences(cluster: Cluster) -> list[str]:
@@ -105,7 +106,7 @@ def check_malware(cluster: Cluster) -> None:
 
 def check_two_files(cluster: Cluster, names: str, first_verdict: str) -> None:
     files = {name: name * 64 for name in names}
-    submit(cluster, [mail("ann@example.com", 3 * DAY_MS, verdicts=[first_verdict],
+    submit(cluster, [mail("ann@example.com", 8 * DAY_MS, verdicts=[first_verdict],
                           attachments=[{"name": f"{name}.doc", "sha256": digest} for name, digest in files.items()],
                           observables=[{"type": "sha256", "value": digest} for digest in files.values()])])
     check_equal("old mail", sentences(cluster), [])
@@ -147,6 +148,52 @@ def test_one_threat_is_one_alert(cluster: Cluster) -> None:
     check_equal("its search",
                 cluster.call("report.count", {"key": "query", "value": alerts(cluster)[0]["search"]})["count"], 5)
     close_all(cluster)
+
+
+def test_delivered_phishing_raises_one_alert(cluster: Cluster) -> None:
+    def raised(*records: Record) -> list[tuple]:
+        submit(cluster, list(records))
+        found = [(one.get("watch", one["kind"]), one["people"]) for one in alerts(cluster)]
+        close_all(cluster)
+        return found
+
+    def phishing(name: str, **more: Any) -> Record:
+        return mail(f"{name}@example.com", **{"verdicts": PHISHING, **more})
+    node = cluster.leader()
+    check_equal("without a watch", raised(phishing("ann", domain="evil.example"), mail("bob@example.com"),
+                                          phishing("cy", result="quarantined")),
+                [("delivered-phishing", ["ann@example.com"])])
+    node.muster("case", "contain", "from:it@evil.example", "--reason", "phishing", "--yes")
+    judged = {"key": "query", "value": "verdict:analyst"}
+    wait_for("the case has marked it", lambda: cluster.call("report.count", judged)["count"])
+    check_equal("after its containment", raised(mail("bob@example.com")), [])
+    check_equal("a later copy", raised(phishing("dee", domain="evil.example")), [("case 1", ["dee@example.com"])])
+    check_equal("with malware", raised(phishing("eve", verdicts=[*PHISHING, "antivirus positive 'Troj/A'"])),
+                [("malware", ["eve@example.com"])])
+    for name in "own", "delivered-phishing":
+        node.muster("watch", "add", name, "verdict:phishing", "result:delivered", "not", "from:drill.example")
+        check_equal(f"with the watch {name}", raised(phishing("fay")), [(name, ["fay@example.com"])])
+        node.muster("watch", "remove", name)
+    node.muster("watch", "add", "delivered-phishing", "verdict:phishing", "not", "from:drill.example")
+    check_equal("a drill", raised(phishing("gus", domain="drill.example")), [])
+
+
+def test_late_lines_raise_alerts_but_old_logs_do_not(cluster: Cluster) -> None:
+    def threats(name: str, ago_ms: int) -> list[Record]:
+        return [mail(f"{name}@example.com", ago_ms, verdicts=one) for one in (PHISHING, ["antivirus positive 'Troj/A'"])]
+    submit(cluster, [*threats("imported", 5 * DAY_MS), with_file("ann@example.com", 6 * DAY_MS),
+                     with_file("bob@example.com", 9 * DAY_MS, "cd" * 32), verdict(5 * DAY_MS)],
+           run="import", is_import=True)
+    search = {"key": "query", "value": f"sha256:{DIGEST} verdict:malware result:delivered"}
+    wait_for("the imported verdict reaches its mail", lambda: cluster.call("report.count", search)["count"])
+    submit(cluster, threats("old", 8 * DAY_MS))
+    check_equal("an import, and the old logs of a new service", sentences(cluster), [])
+    submit(cluster, threats("late", 3 * DAY_MS))
+    check_equal("after a weekend", sorted((one["kind"], one["people"]) for one in alerts(cluster)),
+                [("mail", ["late@example.com"]), ("malware", ["late@example.com"])])
+    close_all(cluster)
+    convict(cluster, verdict(3 * DAY_MS, "cd" * 32), 1)
+    check_equal("a late verdict on imported mail", [one["people"] for one in alerts(cluster)], [["bob@example.com"]])
 
 
 def test_an_alert_leads_to_its_campaign(cluster: Cluster) -> None:
@@ -198,7 +245,7 @@ def check_search(cluster: Cluster) -> None:
     node.muster("watch", "add", "evil", "domain:evil.example")
     held = [mail(f"p{i}@example.com", result="quarantined", domain="evil.example") for i in range(40)]
     held[7]["subject"] = "Bonus"
-    submit(cluster, [*held, earlier, mail("old@example.com", 2 * DAY_MS, domain="evil.example"), mail("x@example.com")])
+    submit(cluster, [*held, earlier, mail("old@example.com", 8 * DAY_MS, domain="evil.example"), mail("x@example.com")])
     (alert,) = alerts(cluster)
     check_equal("a wave", (alert["count"], alert.get("reached", False), alert["more_people"]), (40, False, True))
     released = release(held[7])
@@ -347,19 +394,17 @@ def test_alerts_outlast_leaders_and_a_restore(world: World) -> None:
 
 def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
     offers = wait_for("it has alerts", lambda: node.call("watch.list"), 30, PASSING)["offers"]
-    check_equal("the first", offers[0],
-                {"name": "delivered-phishing", "search": "verdict:phishing result:delivered not delivery:disarmed"})
+    check_equal("the offers", [one["name"] for one in offers], ["harmful-sites", "outgoing-threats"])
     for taken, offer in enumerate(offers, 1):
         node.call("watch.add", offer)
         check_equal("the others are still offered", node.call("watch.list").get("offers", []), offers[taken:])
     now_ms = round(1000 * time.time())
     common = {"serial": "ESA1", "revision": 1, "start_ms": now_ms, "last_ms": now_ms, "complete": True}
-    phishing = ["Threat Level=3 Category=Phish Type=Phish"]
     node.call("records.submit", {"feed": "test", "records": [
         {**common, "mid": mid, "direction": direction, "disposition": result, "verdicts": verdicts,
          "sender": "a@example.org", "recipients": [f"u{mid}@example.com"], "recipient_count": 1}
         for mid, direction, result, verdicts in (
-            (1, "incoming", "delivered", phishing), (2, "incoming", "quarantined", phishing),
+            (1, "incoming", "delivered", PHISHING), (2, "incoming", "quarantined", PHISHING),
             (3, "outgoing", "dropped", ["antivirus positive 'Worm'"]), (4, "outgoing", "delivered", []))]})
     log = pathlib.Path(node.directory, "access.log")
     visit = request("https://bad.example/", "ann", time.time())

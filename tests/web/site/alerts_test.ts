@@ -37,11 +37,11 @@ test('alerts: a row leads to its people, and is marked as done with a name', asy
   });
 });
 
-test('alerts: one click watches for delivered phishing', async () => {
+test('alerts: one click takes a suggested watch, and delivered phishing needs none', async () => {
   await site.willChange();
   await site.visit({ at: 'system/watches', who: 'analyst' }, async page => {
     await page.getByRole('button', { name: 'Watch this' }).first().click();
-    await page.getByRole('row', { name: /delivered-phishing/ }).waitFor();
+    await page.getByRole('row', { name: /harmful-sites/ }).waitFor();
     await submitMail(1, { subject: 'Sign in', verdicts: ['Threat Level=3 Category=Phish Type=Phish'] });
     await page.getByRole('link', { name: 'Alerts' }).click();
     await page

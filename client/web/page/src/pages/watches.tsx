@@ -18,7 +18,7 @@ import { actorName } from '../words/audit_text';
 import { parts, t } from '../words/words';
 import { Failed } from './freshness';
 
-/* The watches that the node offers, by their names: what each finds, which is also the title of its alerts. */
+/* The node's built-in and offered watches, by name: what each finds, which is also the title of its alerts. */
 const offered = new Map([
   ['delivered-phishing', 'watch_phishing'],
   ['harmful-sites', 'watch_sites'],
