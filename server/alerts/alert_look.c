@@ -19,6 +19,7 @@
 #include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
+#include "protocol/sender_tag.h"
 #include "reports/malware.h"
 #include "store/alert_commands.h"
 #include "store/imports.h"
@@ -169,6 +170,7 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
         sum->people = (struct codec_list){0};
         keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX);
         keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX);
+        keep_text(arena, &sum->sender, STORE_ALERT_TEXT_SIZE_MAX);
     }
     return alert_finding_add(sum, finding, arena) ? OK : fail(STATUS_NO_MEMORY, "look for alerts");
 }
@@ -227,45 +229,68 @@ static bool has_delivered_malware(const struct message_record *message)
 static bool is_about(const struct alert_finding *sum, const struct convicted_file *one)
 {
     const struct slice digest = one->file.sha256;
-    return sum->kind == ALERT_MALWARE &&
-           ((one->threat.size > 0 && slice_equal(sum->detail, one->threat)) ||
-            (digest.size > 0 &&
-             memmem(sum->search.data, sum->search.size, digest.data, digest.size) != NULL));
+    return (one->threat.size > 0 && slice_equal(sum->detail, one->threat)) ||
+           (digest.size > 0 && slice_contains(sum->search, digest));
 }
 
-/* The growing alert or the finding that takes in this file; NULL if there is none. */
-static const struct alert_finding *find_malware(const struct looker *looker,
-                                                const struct convicted_file *one)
+/* The growing alert or the finding that is about this file, or else the first of this sender; NULL if there is none. */
+static const struct alert_finding *
+find_malware(const struct looker *looker, const struct convicted_file *one, struct slice sender)
 {
     const struct alert_look *look = looker->look;
     const struct alert_view *alerts = looker->alerts.items;
-    for (size_t i = 0; i < looker->alerts.count; i++) {
-        if (alert_grows(&alerts[i], look->now_ms) && is_about(&alerts[i].finding, one)) {
-            return &alerts[i].finding;
+    const size_t stored_count = looker->alerts.count;
+    const struct alert_finding *of_sender = NULL;
+    for (size_t i = 0; i < stored_count + look->finding_count; i++) {
+        const struct alert_finding *sum =
+            i < stored_count ? &alerts[i].finding : &look->findings[i - stored_count];
+        if (sum->kind != ALERT_MALWARE ||
+            (i < stored_count && !alert_grows(&alerts[i], look->now_ms))) {
+            continue;
+        }
+        if (is_about(sum, one)) {
+            return sum;
+        }
+        if (of_sender == NULL && sender.size > 0 && slice_equal_caseless(sum->sender, sender)) {
+            of_sender = sum;
         }
     }
-    for (size_t i = 0; i < look->finding_count; i++) {
-        if (is_about(&look->findings[i], one)) {
-            return &look->findings[i];
-        }
-    }
-    return NULL;
+    return of_sender;
 }
 
-static struct status add_malware(struct looker *looker, const struct change *change,
-                                 const struct convicted_file *one, bool was_found)
+/* Empty if an alert cannot keep it. */
+static struct slice sender_of(const struct alert_look *look, const struct message_record *message)
 {
-    const struct alert_finding *sum = find_malware(looker, one);
+    const struct slice sender = sender_strip_batv(message->sender);
+    return look->level >= ALERT_SCOPE_LEVEL && sender.size <= STORE_ALERT_TEXT_SIZE_MAX
+               ? sender
+               : (struct slice){0};
+}
+
+/* `other_sequence` is that of the record with which another file of the message was found, or 0. */
+static struct status add_malware(struct looker *looker, const struct change *change,
+                                 const struct convicted_file *one, bool was_found,
+                                 uint64_t other_sequence)
+{
+    struct alert_finding finding = {.kind = ALERT_MALWARE,
+                                    .value = one->file.name,
+                                    .detail = one->threat,
+                                    .sender = sender_of(looker->look, change->after)};
+    const struct alert_finding *sum = find_malware(looker, one, finding.sender);
     struct buffer search = {0};
     if (sum == NULL) {
         convicted_file_print(one, malware_finding_of(change->after), &search);
+        finding.search = buffer_slice(&search);
+    } else {
+        finding.search = sum->search;
+        finding.detail = sum->detail;
+        finding.sender = sum->sender;
+        finding.scope = is_about(sum, one) ? ALERT_SCOPE_SEARCH : ALERT_SCOPE_SENDER;
     }
-    const struct alert_finding finding = {.kind = ALERT_MALWARE,
-                                          .search =
-                                              sum != NULL ? sum->search : buffer_slice(&search),
-                                          .value = one->file.name,
-                                          .detail = sum != NULL ? sum->detail : one->threat};
-    const struct status status = add_message(looker, finding, change, was_found);
+    /* The sender's alert counts a message once, however many of its files are malware. */
+    const bool is_counted = finding.scope == ALERT_SCOPE_SENDER && !was_found &&
+                            has_counted(looker, &finding, other_sequence);
+    const struct status status = is_counted ? OK : add_message(looker, finding, change, was_found);
     buffer_release(&search);
     return status;
 }
@@ -283,10 +308,14 @@ static struct status look_for_malware(struct looker *looker, const struct change
         status =
             convicted_files_find(looker->look->store, change->before, change->scratch, &before);
     }
+    uint64_t other_sequence = before.count > 0 ? change->before_sequence : 0;
     for (size_t i = 0; !failed(status) && i < after.count; i++) {
         const bool was_found =
             after.is_guess ? before.count > 0 : convicted_files_include(&before, &after.items[i]);
-        status = add_malware(looker, change, &after.items[i], was_found);
+        status = add_malware(looker, change, &after.items[i], was_found, other_sequence);
+        if (!was_found) {
+            other_sequence = change->view->sequence;
+        }
     }
     return status;
 }

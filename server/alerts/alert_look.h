@@ -17,6 +17,8 @@ struct alert_look {
     struct archive_reach reach;
     /* Wall clock. */
     uint64_t now_ms;
+    /* The cluster's feature level. */
+    uint64_t level;
     /* The look begins after this sequence, and moves it on, at most to `last`. */
     uint64_t through;
     uint64_t last;

@@ -9,6 +9,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/mailbox.h"
+#include "protocol/search_terms.h"
 #include "release_request.h"
 #include "store/alert_commands.h"
 #include "store/mailbox_commands.h"
@@ -89,7 +90,7 @@ static void print_count(struct buffer *out, const struct alert_finding *finding,
 static void print_malware(struct buffer *out, const struct alert_finding *finding)
 {
     buffer_print(out, "malware");
-    print_part(out, " ", finding->detail, "");
+    print_part(out, finding->scope == ALERT_SCOPE_SEARCH ? " " : " such as ", finding->detail, "");
     print_part(out, " in ", finding->value, "");
     buffer_print(out, " was delivered to ");
     print_people(out, finding);
@@ -230,6 +231,27 @@ static struct slice widen_search(const struct alert_finding *finding, struct are
     return search;
 }
 
+/* The stored search of a malware alert finds only one file and its threat. */
+static struct slice search_of(const struct alert_finding *finding, struct arena *arena)
+{
+    static const char class[] = " class:mail";
+    if (finding->kind != ALERT_MALWARE || finding->scope == ALERT_SCOPE_SEARCH) {
+        return finding->search;
+    }
+    struct buffer text = {0};
+    if (finding->scope == ALERT_SCOPE_SENDER) {
+        buffer_append(&text, finding->search.data,
+                      number_minus(finding->search.size, strlen(class)));
+        buffer_print(&text, " or ");
+        search_value_print(&text, slice_of("sender"), finding->sender);
+        buffer_print(&text, " ");
+    }
+    buffer_print(&text, "verdict:malware or verdict:virus%s", class);
+    const struct slice search = arena_copy(arena, buffer_slice(&text));
+    buffer_release(&text);
+    return search;
+}
+
 struct codec_list alert_describe_comments(const struct alert_view *alert, struct arena *arena)
 {
     const struct alert_comment *kept = alert->comments.items;
@@ -297,7 +319,7 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .case_id = finding.casebook,
         .value = finding.value,
         .detail = finding.detail,
-        .search = finding.search,
+        .search = search_of(&finding, arena),
         .since_ms = finding.first_ms,
         .until_ms = finding.last_ms,
         .indicator_search = wider.size > 0 ? wider : indicator_search_of(&finding),

@@ -29,7 +29,9 @@ static struct status begin_look(struct chore *chore, uint64_t now_ms)
     struct alerter *alerter = chore->owner;
     struct daemon *daemon = chore->daemon;
     struct alert_counters counters;
-    if (failed(store_alert_counters(daemon->store, &counters))) {
+    uint64_t level = 0;
+    if (failed(store_alert_counters(daemon->store, &counters)) ||
+        failed(store_level(daemon->store, &level))) {
         return OK;
     }
     if (!is_current(alerter, daemon, counters.mark)) {
@@ -44,6 +46,7 @@ static struct status begin_look(struct chore *chore, uint64_t now_ms)
     }
     alerter->look = (struct alert_look){.store = daemon->store,
                                         .now_ms = clock_now_ms(),
+ .level = level,
                                         .through = alerter->position,
                                         .last = counters.last_sequence};
     archive_reach_begin(&alerter->look.reach, daemon, now_ms + ARCHIVE_MS);

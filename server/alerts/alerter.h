@@ -14,7 +14,8 @@
  * than a day. That does not hold if the verdict on one of its files is newer.
  *
  * The state adds a finding to the open alert of the same thing, if one was raised within a day. So a wave is
- * one alert, and what arrives after "done" is a new one.
+ * one alert, and what arrives after "done" is a new one. No open alert is deleted: store/alert_commands.h says
+ * where a finding goes if the list is full.
  *
  * A change of leader:
  *   1. The leader proposes the findings of the records 101 to 200, with the mark that it started from, 100.

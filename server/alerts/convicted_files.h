@@ -5,8 +5,11 @@
  * So the files of one message share an alert. The message joins a second one only when a verdict after delivery finds a
  * new threat in one of them.
  *
- * A message joins an alert if it has the SHA-256 of the alert's first file, or the same threat name. Messages for which
- * the log gives neither share one alert. A verdict that was already withdrawn raises none. If only the archive has the
+ * A message joins an alert if it has the SHA-256 of the alert's first file, or the same threat name. Otherwise it
+ * joins one of the same envelope sender, because a campaign may vary its file, and a name may be made from the digest.
+ * Messages for which the log gives neither digest nor name share one alert.
+ *
+ * A verdict that was already withdrawn raises none. If only the archive has the
  * record of released malware, the alert needs the archive to answer at that moment, and the gateway not to rewrite the
  * message.
  *

@@ -28,11 +28,12 @@ static bool has_alerts(const struct call *call)
     return store_takes(call->daemon->store, COMMAND_ALERTS_RAISE);
 }
 
-/* The search of a malware alert begins with its file's digest, if the log has one. */
+/* The search of a malware alert begins with its file's digest, if the log has one. An alert with a wider scope
+ * has other files, too. */
 static bool is_withdrawn(struct call *call, const struct alert_view *alert)
 {
     struct search_terms terms = {0};
-    return alert->finding.kind == ALERT_MALWARE && call->daemon->file_verdicts != NULL &&
+    return alert->finding.kind == ALERT_MALWARE && alert->finding.scope == ALERT_SCOPE_SEARCH && call->daemon->file_verdicts != NULL &&
            !failed(search_terms_parse(alert->finding.search, &call->arena, &terms)) &&
            terms.count > 0 &&
            file_verdicts_is_withdrawn(call->daemon->file_verdicts, terms.items[0].choices[0].text);
@@ -72,6 +73,22 @@ static void note_guesses(struct call *call, const struct alert_view *const *aler
     if (named.size > 0) {
         note_list_add(notes, &call->arena,
                       CODED_ALERT_REPLY_DOMAIN_ONLY(buffer_slice(&named), named_count));
+    }
+    buffer_release(&named);
+}
+
+static void note_shared(struct call *call, const struct alert_view *const *alerts, size_t count,
+                        struct codec_list *notes)
+{
+    struct buffer named = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (alerts[i]->done_ms == 0 && alerts[i]->finding.scope == ALERT_SCOPE_KIND) {
+            buffer_print(&named, "%s%llu", named.size > 0 ? ", " : "",
+                         (unsigned long long)alerts[i]->number);
+        }
+    }
+    if (named.size > 0) {
+        note_list_add(notes, &call->arena, CODED_ALERTS_FULL(buffer_slice(&named)));
     }
     buffer_release(&named);
 }
@@ -124,6 +141,7 @@ static struct status reply_alerts(struct call *call, const struct alert_page *pa
     };
     note_withdrawn(call, alerts, count, &answer->freshness.notes);
     note_guesses(call, alerts, count, &answer->freshness.notes);
+    note_shared(call, alerts, count, &answer->freshness.notes);
     return held_dangers_judge(call, copies, count, on_judged);
 }
 

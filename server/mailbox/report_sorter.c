@@ -449,30 +449,15 @@ static void join_by_link(struct report_sorter *sorter, const struct kept *kept,
 
 /* ---- Raising an alert ---- */
 
-static unsigned weigh(const struct alert_view *alert)
-{
-    if (alert_is_unconfirmed(alert)) {
-        return 0;
-    }
-    if (alert->facts.is_graymail) {
-        return 1;
-    }
-    return alert->facts.is_known_sender ? 2 : 3;
-}
-
-/* The oldest of the least urgent open alerts, but none with a click or a second reporter. 0 if there is none. */
-static uint64_t choose_displaced(struct codec_list alerts)
+static bool has_room(struct codec_list alerts, bool is_unconfirmed)
 {
     const struct alert_view *all = alerts.items;
-    const struct alert_view *least = NULL;
+    size_t unconfirmed_count = 0;
     for (size_t i = 0; i < alerts.count; i++) {
-        if (all[i].finding.kind == ALERT_REPORTED && all[i].done_ms == 0 &&
-            all[i].facts.clicked == 0 && all[i].reporters <= 1 &&
-            (least == NULL || weigh(&all[i]) < weigh(least))) {
-            least = &all[i];
-        }
+        unconfirmed_count += all[i].done_ms == 0 && alert_is_unconfirmed(&all[i]);
     }
-    return least != NULL ? least->number : 0;
+    return count_open(alerts, ALERT_REPORTED) < STORE_ALERTS_REPORTED_MAX &&
+           (!is_unconfirmed || unconfirmed_count < SORTER_UNCONFIRMED_MAX);
 }
 
 /* Returns the cause if the report must be set aside. */
@@ -482,13 +467,8 @@ static struct status raise_alert(struct report_sorter *sorter, struct codec_list
     struct report *report = &sorter->report;
     struct mailbox_take *take = &sorter->take;
     const struct message_record *record = &later->trusted.identity.record;
-    if (count_open(alerts, ALERT_REPORTED) >= STORE_ALERTS_REPORTED_MAX) {
-        if (sorter->site->has_level_7 && !take->is_unconfirmed) {
-            take->displaces = choose_displaced(alerts);
-        }
-        if (take->displaces == 0) {
-            return reason_of(CODED_REPORT_TOO_MANY());
-        }
+    if (!has_room(alerts, take->is_unconfirmed)) {
+        return reason_of(CODED_REPORT_TOO_MANY());
     }
     /* These go into notices, so they are the log's words, and not the report's. */
     take->finding =

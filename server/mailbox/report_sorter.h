@@ -30,8 +30,7 @@
  * campaign if it lacks a recipient, a click, a reply or a later delivery, if nobody has decided on a held copy, or if
  * the reported email was released or left unticked.
  *
- * At the limit of open alerts, only a recipient's report displaces another alert. An alert that no recipient has
- * reported goes first, then graymail, then a known sender's, and among those the oldest.
+ * At the limit of open alerts, a report of a new campaign is set aside.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -46,6 +45,8 @@
 
 /* So many emails of one report are examined. Each counts as a report of its own. */
 #define SORTER_EMAILS_MAX 10
+/* Open alerts that no recipient has reported. A stranger's flood leaves the rest of STORE_ALERTS_REPORTED_MAX free. */
+#define SORTER_UNCONFIRMED_MAX 100
 
 struct sorter_email {
     /* A list of struct rpc_reported_mail: the report, and the mails down to this one and inside it. */
@@ -80,7 +81,7 @@ struct sorter_site {
     /* NULL once `own` is learnt. */
     struct domain_listing *listing;
     struct rpc_own_domains own;
-    /* Below that level, every report counts as a recipient's, and no alert is displaced. */
+    /* Below that level, every report counts as a recipient's. */
     bool has_level_7;
     /* Below that level, visitors are not stored, and so must not look like growth. */
     bool has_level_8;

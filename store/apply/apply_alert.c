@@ -36,24 +36,49 @@ static void raise_alert(struct alerts *alerts, const struct alert_finding *findi
     alert_rows_add(alerts->apply->txn, &alerts->rows, &alerts->counters, &alert);
 }
 
-static void enter_finding(struct alerts *alerts, const struct alert_finding *finding)
+static void put_sum(struct alerts *alerts, struct alert_view *alert, struct alert_finding first,
+                    const struct alert_finding *second)
 {
     struct txn *txn = alerts->apply->txn;
-    const uint64_t now_ms = alerts->apply->stamp->at_ms;
+    if (!alert_finding_add(&first, second, txn->arena)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "add to an alert"));
+    }
+    alert->finding = first;
+    alert->changed_ms = alerts->apply->stamp->at_ms;
+    alert_row_put(txn, alert);
+}
+
+static void enter_without_room(struct alerts *alerts, struct alert_finding finding)
+{
+    finding.scope = ALERT_SCOPE_KIND;
     for (size_t at = alerts->rows.count; at-- > 0;) {
         struct alert_view *alert = (struct alert_view *)alerts->rows.items + at;
-        if (!alert_grows(alert, now_ms) || !alert_finding_is_same(&alert->finding, finding)) {
-            continue;
+        if (alert->done_ms == 0 && alert->finding.kind == finding.kind &&
+            alert->finding.scope == ALERT_SCOPE_KIND) {
+            put_sum(alerts, alert, finding, &alert->finding);
+            return;
         }
-        if (!alert_finding_add(&alert->finding, finding, txn->arena)) {
-            txn_fail(txn, fail(STATUS_NO_MEMORY, "add to an alert"));
+    }
+    raise_alert(alerts, &finding, (struct release_view){0});
+}
+
+static void enter_finding(struct alerts *alerts, const struct alert_finding *finding)
+{
+    for (size_t at = alerts->rows.count; at-- > 0;) {
+        struct alert_view *alert = (struct alert_view *)alerts->rows.items + at;
+        if (alert_grows(alert, alerts->apply->stamp->at_ms) &&
+            alert_finding_is_same(&alert->finding, finding)) {
+            put_sum(alerts, alert, alert->finding, finding);
+            return;
         }
-        alert->changed_ms = now_ms;
-        alert_row_put(txn, alert);
+    }
+    if (finding->only_adds) {
         return;
     }
-    if (!finding->only_adds) {
+    if (alert_rows_have_room(alerts->apply->txn, alerts->rows, finding->kind)) {
         raise_alert(alerts, finding, (struct release_view){0});
+    } else {
+        enter_without_room(alerts, *finding);
     }
 }
 

@@ -8,8 +8,10 @@
 #include <endian.h>
 
 #include "base/array.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "command_fields.h"
+#include "rows.h"
 #include "store/alert_commands.h"
 #include "store/mailbox_commands.h"
 
@@ -31,6 +33,9 @@ static const struct codec_field finding_fields[] = {
     CODEC_OPTIONAL(struct alert_finding, 13, only_adds, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct alert_finding, 14, is_guess, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct alert_finding, 15, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct alert_finding, 16, sender, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX,
+                ALERT_SCOPE_LEVEL),
+    CODEC_SINCE(struct alert_finding, 17, scope, CODEC_U64, ALERT_SCOPE_KIND, ALERT_SCOPE_LEVEL),
 };
 const struct codec alert_finding_codec = CODEC(struct alert_finding, "finding", finding_fields);
 
@@ -70,6 +75,7 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
                        struct arena *arena)
 {
     sum->count += more->count;
+    sum->scope = number_max(sum->scope, more->scope);
     if (sum->kind == ALERT_MALWARE && !slice_equal(sum->value, more->value)) {
         sum->value = (struct slice){0}; /* Not everybody got a file of that name. */
     }
@@ -212,7 +218,13 @@ static const struct codec_field alert_fields[] = {
 };
 static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 
-#define ROWS_MAX (STORE_ALERTS_MAX + STORE_ALERTS_REPORTED_MAX + STORE_ALERTS_SET_ASIDE_MAX)
+/* A full list can gain the open alerts of four kinds of findings, and the requests. The leader keeps to the mailbox's
+ * limits itself, but an operator may reopen an alert meanwhile. */
+#define ROWS_MAX 2000
+_Static_assert(ROWS_MAX > STORE_ALERTS_MAX + 4 * (STORE_ALERTS_OF_KIND_MAX + 1) +
+                              STORE_RELEASES_MAX + STORE_ALERTS_REPORTED_MAX +
+                              STORE_ALERTS_SET_ASIDE_MAX,
+               "all open alerts fit");
 
 #define ALERT_PREFIX "alert/"
 #define MAILS_PREFIX "mails/"
@@ -308,24 +320,55 @@ static size_t limit_of(const struct alert_view *alert)
     return alert->finding.kind == ALERT_SET_ASIDE ? STORE_ALERTS_SET_ASIDE_MAX : STORE_ALERTS_MAX;
 }
 
+static bool keeps_open_alerts(struct txn *txn)
+{
+    struct cluster_view cluster;
+    return cluster_row_get(txn, &cluster) && cluster.level >= ALERT_SCOPE_LEVEL;
+}
+
+bool alert_rows_have_room(struct txn *txn, struct codec_list all, uint64_t kind)
+{
+    const struct alert_view *rows = all.items;
+    size_t open_count = 0;
+    size_t kind_count = 0;
+    for (size_t at = 0; at < all.count; at++) {
+        open_count += rows[at].done_ms == 0 && !alert_is_from_mailbox(&rows[at]);
+        kind_count += rows[at].done_ms == 0 && rows[at].finding.kind == kind;
+    }
+    return open_count < STORE_ALERTS_MAX || kind_count < STORE_ALERTS_OF_KIND_MAX ||
+           !keeps_open_alerts(txn);
+}
+
+static void make_room(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                      size_t limit)
+{
+    const struct alert_view *rows = all->items;
+    size_t count = 0;
+    size_t oldest = 0;
+    for (size_t at = all->count; at-- > 0;) {
+        if (limit_of(&rows[at]) == limit) {
+            oldest = at;
+            count++;
+        }
+    }
+    for (size_t at = oldest; at < all->count && count >= limit;) {
+        if (limit_of(&rows[at]) == limit && rows[at].done_ms != 0) {
+            alert_rows_remove(txn, all, counters, at);
+            count--;
+        } else {
+            at++;
+        }
+    }
+    if ((count >= limit && !keeps_open_alerts(txn)) || all->count == ROWS_MAX) {
+        alert_rows_remove(txn, all, counters, oldest);
+    }
+}
+
 void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
                     struct alert_view *alert)
 {
     struct alert_view *rows = all->items;
-    size_t count = 0;
-    size_t oldest = 0;
-    for (size_t at = 0; at < all->count; at++) {
-        if (limit_of(&rows[at]) != limit_of(alert)) {
-            continue;
-        }
-        if (count == 0 || (rows[oldest].done_ms == 0 && rows[at].done_ms != 0)) {
-            oldest = at;
-        }
-        count++;
-    }
-    if (count >= limit_of(alert) || all->count == ROWS_MAX) {
-        alert_rows_remove(txn, all, counters, oldest);
-    }
+    make_room(txn, all, counters, limit_of(alert));
     counters->open += alert->done_ms == 0;
     alert->number = ++counters->last_number;
     rows[all->count++] = *alert;

@@ -36,7 +36,11 @@ void alert_mails_put(struct txn *txn, uint64_t number, struct slice mails);
 struct slice alert_claim_get(struct txn *txn, uint64_t number);
 void alert_claim_put(struct txn *txn, uint64_t number, struct slice mails);
 
-/* Give the alert its number and store it. `all`, from alert_rows_all(), loses another if the limit is reached. */
+/* Whether a finding of this kind may raise an alert of its own. */
+bool alert_rows_have_room(struct txn *txn, struct codec_list all, uint64_t kind);
+
+/* Give the alert its number and store it. At its limit, `all`, from alert_rows_all(), loses those that are done. The
+ * caller limits the open ones. */
 void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
                     struct alert_view *alert);
 void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,

@@ -10,11 +10,16 @@
 
 #include "base/codec.h"
 
-/* Beyond a limit the oldest alert that is done is deleted, or else the oldest. Anybody can cause the two kinds that
- * come from the mailbox, so each has a limit of its own. */
+/* Beyond a limit the oldest alert that is done is deleted. Anybody can cause the two kinds that come from the mailbox,
+ * so each has a limit of its own. */
 #define STORE_ALERTS_MAX 1000
 #define STORE_ALERTS_REPORTED_MAX 300
 #define STORE_ALERTS_SET_ASIDE_MAX 100
+/* With STORE_ALERTS_MAX open, each kind may still have so many, and then one of ALERT_SCOPE_KIND. So after a stranger's
+ * 1,000 malware alerts, a click on a case's link raises its own alert, and further malware shares one. */
+#define STORE_ALERTS_OF_KIND_MAX 100
+/* Below this level, the oldest open alert is deleted if none is done, and a finding has no `sender` and no `scope`. */
+#define ALERT_SCOPE_LEVEL 9
 /* Of one alerts_raise. */
 #define STORE_FINDINGS_MAX 200
 #define STORE_ALERT_PEOPLE_MAX 20
@@ -27,7 +32,7 @@
 /* An alert is deleted so long after it was done. */
 #define ALERT_KEPT_MS (30 * UINT64_C(86400000))
 
-/* Open requests for a release. The limit keeps them from displacing the other alerts. */
+/* Open requests for a release. */
 #define STORE_RELEASES_MAX 100
 /* RFC 5321: 64 + "@" + 255. */
 #define STORE_RELEASE_ADDRESS_SIZE_MAX 320
@@ -49,6 +54,15 @@ enum alert_kind {
     /* From level 6 on: reports of one campaign, and reports that need a person (server/mailbox/collector.h). */
     ALERT_REPORTED = 6,
     ALERT_SET_ASIDE = 7,
+};
+
+/* What an alert holds beyond the messages of its search. Stored: never renumbered. */
+enum alert_scope {
+    ALERT_SCOPE_SEARCH = 0,
+    /* Other malware from its `sender`. */
+    ALERT_SCOPE_SENDER = 1,
+    /* The findings of its kind that had no room. It names the newest, so that the latest threat shows. */
+    ALERT_SCOPE_KIND = 2,
 };
 
 /* Messages that belong to one thing that happened. `kind`, `watch` and `search` say to which. */
@@ -77,6 +91,9 @@ struct alert_finding {
     bool is_guess;
     /* Of the first record that it was found in. */
     uint64_t sequence;
+    /* Of malware: the envelope sender of the first message. */
+    struct slice sender;
+    uint64_t scope; /* enum alert_scope */
 };
 
 /* The records after `after`, up to `through`, have these findings. Overtaken unless the mark is at `after`. */

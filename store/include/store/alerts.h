@@ -61,7 +61,7 @@ struct alert_counters {
     uint64_t mark;
     uint64_t last_number;
     uint64_t open;
-    /* Open alerts that were deleted at STORE_ALERTS_MAX. */
+    /* Open alerts that were deleted at a limit, below ALERT_SCOPE_LEVEL. */
     uint64_t dropped;
     /* Rises when an alert is raised, grows or is done. */
     uint64_t changes;

@@ -84,7 +84,7 @@ struct mailbox_take {
     bool is_unconfirmed;
     /* What replaces the alert's `mails` at alert_accept. New `mails` discard the earlier claim. */
     struct slice claimed_mails;
-    /* An open alert of reported mail that is deleted, to make room for the new one. */
+    /* Only leaders before 0.9.0 set it: an open alert of reported mail that is deleted to make room. */
     uint64_t displaces;
 
     /* The leader has read the cases and the alert's mails (PRECONDITION_LEVEL). */

@@ -150,6 +150,26 @@ def test_one_threat_is_one_alert(cluster: Cluster) -> None:
     close_all(cluster)
 
 
+def test_a_wave_of_varied_files_is_one_alert(cluster: Cluster) -> None:
+    """Each threat's name is made from its digest. One message has two such files, and the sender has honest mail."""
+    digests = [digit * 64 for digit in "12345"]
+    wave = [with_file(f"u{i}@example.com", MINUTE_MS, one, domain="wave.example") for i, one in enumerate(digests[:4])]
+    wave[1]["attachments"].append({"name": "terms.doc", "sha256": digests[4]})
+    wave[1]["observables"].append({"type": "sha256", "value": digests[4]})
+    submit(cluster, [*wave, mail("honest@example.com", domain="wave.example"),
+                     with_file("cfo@example.com", MINUTE_MS, verdicts=["MALICIOUS Ransom.Test"])])
+    for one in digests:
+        submit(cluster, [{**verdict(0, one), "verdicts": [f"MALICIOUS W32.{one[:10]}-95.SBX.TG"]}])
+    last = {"key": "query", "value": f"threat:W32.{digests[4][:10]}-95.SBX.TG result:delivered"}
+    infected = {"key": "query", "value": "verdict:malware result:delivered"}
+    wait_for("the verdicts reach the mail",
+             lambda: [cluster.call("report.count", one)["count"] for one in (last, infected)] == [1, 5])
+    found = alerts(cluster)
+    check_equal("the wave, and the other threat", [one["count"] for one in found], [4, 1])
+    check(found[0]["what"].startswith("malware such as W32."), found[0]["what"])
+    check_equal("its search", cluster.call("report.count", {"key": "query", "value": found[0]["search"]})["count"], 4)
+
+
 def test_delivered_phishing_raises_one_alert(cluster: Cluster) -> None:
     def raised(*records: Record) -> list[tuple]:
         submit(cluster, list(records))
@@ -322,7 +342,10 @@ def test_watches_of_indicators_and_cases(cluster: Cluster) -> None:
     submit(cluster, [mail("a@example.com", domain=f"d{i}.example") for i in range(1000, 1003)])
     alerts(cluster)
     listed = json.loads(node.muster("alert", "list", "-o", "json"))
-    check_equal("at the limit", (len(listed["alerts"]), listed["open"], listed["dropped"]), (1000, 1000, 3))
+    check_equal("at the limit", (len(listed["alerts"]), listed["open"], listed["dropped"]), (1001, 1001, 0))
+    newest = listed["alerts"][0]
+    check_equal("the rest shares an alert", (newest["count"], newest["value"]), (3, "d1002.example"))
+    check("too many alerts were open" in str(cluster.call("alert.show", {"number": newest["number"]})), "and says so")
     check_equal("those that were done went first", cluster.call("alert.list", {"done": True}).get("alerts", []), [])
     node.muster("watch", "remove", "list")
 

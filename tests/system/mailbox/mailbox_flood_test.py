@@ -23,7 +23,7 @@ def heap_mib(node: Node) -> float:
 def test_a_flood_displaces_nothing(world: World) -> None:
     cluster, box = Cluster(world, 1, **STEADY), Dovecot(world)
     cluster.form()
-    node, mids = cluster.nodes[0], range(1, 411)
+    node, mids = cluster.nodes[0], range(1, 211)
     node.muster("watch", "add", "partner", "sender:it@partner.example")
     cluster.call("records.submit", {"records": [logged("partner", 999, 60), *(logged(f"c{mid}", mid) for mid in mids)]})
     check_equal("the watch's alert", len(alerts(cluster)), 1)
@@ -32,18 +32,18 @@ def test_a_flood_displaces_nothing(world: World) -> None:
     node.muster("mailbox", "enable", *box.options, secret=PASSWORD)
     collect(cluster, 600)
     found = json.loads(node.muster("alert", "list", "-o", "json"))["alerts"]
-    check_equal("kinds", [one["kind"] for one in found], ["mail"] + 300 * ["reported"] + 100 * ["set_aside"])
-    check_equal("reports", (sum(one["reports"]["count"] for one in found[1:]), box.counts()), (410, [0, 300, 110]))
+    check_equal("kinds", [one["kind"] for one in found], ["mail"] + 100 * ["reported"] + 100 * ["set_aside"])
+    check_equal("reports", (sum(one["reports"]["count"] for one in found[1:]), box.counts()), (210, [0, 100, 110]))
     told = node.muster("notify", "once", "--alone", "--delay=0", f"--state-file={node.directory}/told")
     contains(told, 'the watch "partner"', "More reported mail")
     check_equal("notices of reports", told.count("was reported"), 1)
 
-    box.deliver(report("u1", original("c1", 1)))
+    box.deliver(report("u150", original("c150", 150)))
     collect(cluster)
     listed = json.loads(node.muster("alert", "list", "-o", "json"))
-    check_equal("a recipient's report displaces one alert of the flood", (
+    check_equal("a recipient's report still has room", (
         [one["detail"] for one in listed["alerts"] if one["kind"] == "reported" and one["reports"]["reporters"]],
-        len(listed["alerts"]), listed["dropped"], box.counts()), (["About c1"], 401, 1, [0, 301, 110]))
+        len(listed["alerts"]), listed["dropped"], box.counts()), (["About c150"], 202, 0, [0, 101, 110]))
 
 
 def test_a_backlog(world: World) -> None:

@@ -110,6 +110,12 @@ static void take(struct fixture *fixture, uint64_t report, uint64_t kind)
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
 }
 
+static void close_alert(struct fixture *fixture, uint64_t number)
+{
+    const struct command close = {.type = COMMAND_ALERT_CLOSE, .body.alert_close.alert = number};
+    CHECK_U64(fixture_apply(fixture, close), REFUSAL_NONE);
+}
+
 static void test_reports_displace_only_their_own_kind(void **state)
 {
     struct fixture fixture;
@@ -118,19 +124,87 @@ static void test_reports_displace_only_their_own_kind(void **state)
     (void)state;
     begin(&fixture, STORE_LEVEL);
     CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
-    CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_ALERT_CLOSE,
-                                                       .body.alert_close.alert = 1}),
-              REFUSAL_NONE);
+    close_alert(&fixture, 1);
     take(&fixture, 0, ALERT_REPORTED);
-    for (uint64_t report = 1; report <= STORE_ALERTS_SET_ASIDE_MAX + 1; report++) {
+    for (uint64_t report = 1; report <= STORE_ALERTS_SET_ASIDE_MAX; report++) {
         take(&fixture, report, ALERT_SET_ASIDE);
     }
+    close_alert(&fixture, 4);
+    take(&fixture, STORE_ALERTS_SET_ASIDE_MAX + 1, ALERT_SET_ASIDE);
+    take(&fixture, STORE_ALERTS_SET_ASIDE_MAX + 2, ALERT_SET_ASIDE);
     CHECK_OK(store_flush(fixture.store));
     for (uint64_t number = 1; number <= 4; number++) {
-        CHECK(failed(store_alert(fixture.store, &fixture.arena, number, &alert)) == (number == 3));
+        CHECK(failed(store_alert(fixture.store, &fixture.arena, number, &alert)) == (number == 4));
         CHECK_OK(store_alert_mails(fixture.store, &fixture.arena, number, &stored));
-        CHECK((stored.mails.size > 0) == (number == 2 || number == 4));
+        CHECK((stored.mails.size > 0) == (number == 2 || number == 3));
     }
+    fixture_close(&fixture);
+}
+
+/* The record after `after` has so many findings, each of another thing. */
+static void raise_many(struct fixture *fixture, uint64_t after, uint64_t kind, size_t count)
+{
+    struct alert_finding findings[STORE_FINDINGS_MAX];
+    char searches[STORE_FINDINGS_MAX][sizeof "9/199"];
+    for (size_t i = 0; i < count; i++) {
+        CHECK(snprintf(searches[i], sizeof searches[i], "%u/%u", (unsigned)(after % 10),
+                       (unsigned)(i % STORE_FINDINGS_MAX)) > 0);
+        findings[i] =
+            (struct alert_finding){.kind = kind, .search = slice_of(searches[i]), .count = 1};
+    }
+    const struct command raise = {.type = COMMAND_ALERTS_RAISE,
+                                  .body.alerts_raise = {after, after + 1, {findings, count}}};
+    CHECK_U64(fixture_apply(fixture, raise), REFUSAL_NONE);
+}
+
+/* A request, 1,200 kinds of malware, a click, and a second request. Returns all alerts. */
+static struct codec_list flood(struct fixture *fixture, uint64_t level)
+{
+    struct command ask = {.type = COMMAND_RELEASE_ASK, .body.release_ask.mid = 1};
+    struct codec_list alerts;
+    begin(fixture, level);
+    CHECK_U64(fixture_apply(fixture, ask), REFUSAL_NONE);
+    for (uint64_t after = 0; after < 6; after++) {
+        raise_many(fixture, after, ALERT_MALWARE, 200);
+    }
+    raise_many(fixture, 6, ALERT_WEB, 1);
+    ask.body.release_ask.mid = 2;
+    CHECK_U64(fixture_apply(fixture, ask), REFUSAL_NONE);
+    CHECK_OK(store_alerts(fixture->store, &fixture->arena, &alerts));
+    return alerts;
+}
+
+static void test_a_full_list_keeps_its_open_alerts(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    struct codec_list alerts = flood(&fixture, STORE_LEVEL);
+    const struct alert_view *all = alerts.items;
+    CHECK_U64(alerts.count, 1003);
+    CHECK_U64(all[0].finding.kind, ALERT_RELEASE);
+    CHECK_U64(all[1000].finding.count, 201);
+    CHECK(slice_equal(all[1000].finding.search, slice_of("5/199")));
+    CHECK_U64(all[1001].finding.kind, ALERT_WEB);
+    CHECK_U64(all[1001].finding.scope, ALERT_SCOPE_SEARCH);
+    CHECK_U64(all[1002].finding.kind, ALERT_RELEASE);
+    for (uint64_t number = 2; number <= 5; number++) {
+        close_alert(&fixture, number);
+    }
+    raise_many(&fixture, 7, ALERT_MALWARE, 1);
+    CHECK_OK(store_alerts(fixture.store, &fixture.arena, &alerts));
+    CHECK_U64(alerts.count, 1000);
+    CHECK_U64(((const struct alert_view *)alerts.items)[999].number, 1004);
+    fixture_close(&fixture);
+}
+
+/* A member of 0.8.0 deletes the oldest, and all replicas must agree. */
+static void test_a_full_list_at_level_8(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    const struct codec_list alerts = flood(&fixture, 8);
+    CHECK_U64(alerts.count, 1000);
+    CHECK_U64(((const struct alert_view *)alerts.items)->number, 204);
     fixture_close(&fixture);
 }
 
@@ -212,6 +286,8 @@ int main(void)
         cmocka_unit_test(test_two_leaders_raise_once),
         cmocka_unit_test(test_life),
         cmocka_unit_test(test_reports_displace_only_their_own_kind),
+        cmocka_unit_test(test_a_full_list_keeps_its_open_alerts),
+        cmocka_unit_test(test_a_full_list_at_level_8),
         cmocka_unit_test(test_a_claim_counts_once_it_is_accepted),
         cmocka_unit_test(test_only_the_oldest_report_is_forgotten),
         cmocka_unit_test(test_only_a_declined_request_is_reopened),

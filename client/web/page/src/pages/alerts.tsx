@@ -57,7 +57,7 @@ function MarkMenu() {
   );
 }
 
-function Bar({ list: { alerts, next, open, dropped }, selection, finish }: QueueProps) {
+function Bar({ list: { alerts, next, open }, selection, finish }: QueueProps) {
   const { state, sender, before, mark } = route.value.query;
   const selected = selection.alerts;
   return (
@@ -72,7 +72,6 @@ function Bar({ list: { alerts, next, open, dropped }, selection, finish }: Queue
       ))}
       {(mark || alerts.some(isReport)) && <MarkMenu />}
       {sender && <Chip name="sender" value={sender} />}
-      {dropped ? <span class="dim">{t('alerts_dropped', { n: dropped })}</span> : null}
       <span class="sp" />
       {selected.length > 0 ? (
         <>
