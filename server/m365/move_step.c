@@ -6,9 +6,12 @@
 #include "move_step.h"
 
 #include "base/clock.h"
+#include "base/text.h"
+#include "catalogue/m365.h"
 #include "catalogue/removal.h"
 #include "https/reason.h"
 #include "node/daemon.h"
+#include "node/view_text.h"
 
 /* The pause doubles, so a mailbox is given up after 15 seconds and five tries. A 429 is waited out within one try. */
 #define TRIES_MAX 5
@@ -66,18 +69,39 @@ static void try_again(struct move_step *step, struct status why, struct move_pro
 
 /* ---- Calling ---- */
 
+static void ask(struct move_step *step, struct graph_request request,
+                void (*next)(struct move_step *step, const struct graph_answer *answer));
+
+/* Exchange delivers mail for ann+shop@ to ann@, unless somebody has the whole address. Empty if there is no such tag. */
+static struct slice strip_plus_tag(struct arena *arena, struct slice address)
+{
+    const struct slice name = slice_before_any(address, "+@");
+    const struct slice domain = slice_after_last(address, '@');
+    return name.size > 0 && slice_begins(slice_after(address, name.size), "+")
+               ? view_text(arena, "%.*s@%.*s", SLICE_ARG(name), SLICE_ARG(domain))
+               : (struct slice){0};
+}
+
 static void on_answer(void *context, const struct graph_answer *answer)
 {
     struct move_step *step = context;
+    if (failed_as(answer->reason, CODE_M365_ADDRESS_UNKNOWN) && step->untagged.size == 0) {
+        step->untagged = strip_plus_tag(step->arena, step->row->copy.mailbox);
+        if (step->untagged.size > 0) {
+            ask(step, step->request, step->on_answer);
+            return;
+        }
+    }
     step->on_answer(step, answer);
 }
 
 static void ask(struct move_step *step, struct graph_request request,
                 void (*next)(struct move_step *step, const struct graph_answer *answer))
 {
-    request.mailbox = step->row->copy.mailbox;
+    request.mailbox = step->untagged.size > 0 ? step->untagged : step->row->copy.mailbox;
     request.message_id = step->row->copy.message_id;
     request.id = step->row->progress.id;
+    step->request = request;
     step->on_answer = next;
     const struct status status = graph_start(step->daemon, &step->call, &request, step, on_answer);
     if (failed(status)) {

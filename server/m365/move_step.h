@@ -38,6 +38,9 @@ struct move_step {
 
     /* Private. */
     struct graph_call call;
+    struct graph_request request;
+    /* The address without its plus tag, once Microsoft has said that it does not know the whole one. */
+    struct slice untagged;
     void (*on_answer)(struct move_step *step, const struct graph_answer *answer);
     struct move_findings findings;
     struct slice seen_folder_id;

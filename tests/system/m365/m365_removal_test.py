@@ -345,6 +345,21 @@ def test_what_the_log_lacks_is_no_agreement(site: Site, node: Node) -> None:
     assert site.results() == {name: result for name, (_, _, result) in mails.items()}
 
 
+def test_a_plus_address_leads_to_its_mailbox(site: Site, node: Node) -> None:
+    """Bob's plus address is a mailbox of its own, and Cy's is one that is out of scope."""
+    site.graph.add_mailbox("cy+hr@corp.example", "out_of_scope")
+    for name in "ann+shop", "bob+hr", "cy+hr", "nobody+x":
+        site.log_mail(name, "<1@evil.example>")
+    messages = [site.put(name, "<1@evil.example>") for name in ("ann", "bob+hr", "bob", "cy")]
+    site.feed()
+    node.call("case.confirm", site.confirmation())
+    assert site.results() == {"ann+shop": "removed", "bob+hr": "removed", "cy+hr": "not_reached",
+                              "nobody+x": "not_reached"}
+    assert [one.folder for one in messages] == [RECOVERABLE, RECOVERABLE, "inbox", "inbox"]
+    node.muster("removal", "undo", "1", *ACT)
+    assert {one.folder for one in messages} == {"inbox"}
+
+
 def test_a_full_export_queue_is_named_as_what_a_removal_waits_for(world: World) -> None:
     site = Site(world, 1, outbox_max="1000")
     node = site.node

@@ -38,12 +38,12 @@ def test_a_flood_displaces_nothing(world: World) -> None:
     contains(told, 'the watch "partner"', "More reported mail")
     check_equal("notices of reports", told.count("was reported"), 1)
 
-    box.deliver(report("u150", original("c150", 150)))
+    box.deliver(report("u1", original("c1", 1)))
     collect(cluster)
     listed = json.loads(node.muster("alert", "list", "-o", "json"))
     check_equal("a recipient's report still has room", (
         [one["detail"] for one in listed["alerts"] if one["kind"] == "reported" and one["reports"]["reporters"]],
-        len(listed["alerts"]), listed["dropped"], box.counts()), (["About c150"], 202, 0, [0, 101, 110]))
+        len(listed["alerts"]), listed["dropped"], box.counts()), (["About c1"], 202, 0, [0, 101, 110]))
 
 
 def test_a_backlog(world: World) -> None:
