@@ -46,7 +46,7 @@ static struct status begin_look(struct chore *chore, uint64_t now_ms)
     }
     alerter->look = (struct alert_look){.store = daemon->store,
                                         .now_ms = clock_now_ms(),
- .level = level,
+                                        .level = level,
                                         .through = alerter->position,
                                         .last = counters.last_sequence};
     archive_reach_begin(&alerter->look.reach, daemon, now_ms + ARCHIVE_MS);

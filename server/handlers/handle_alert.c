@@ -33,7 +33,8 @@ static bool has_alerts(const struct call *call)
 static bool is_withdrawn(struct call *call, const struct alert_view *alert)
 {
     struct search_terms terms = {0};
-    return alert->finding.kind == ALERT_MALWARE && alert->finding.scope == ALERT_SCOPE_SEARCH && call->daemon->file_verdicts != NULL &&
+    return alert->finding.kind == ALERT_MALWARE && alert->finding.scope == ALERT_SCOPE_SEARCH &&
+           call->daemon->file_verdicts != NULL &&
            !failed(search_terms_parse(alert->finding.search, &call->arena, &terms)) &&
            terms.count > 0 &&
            file_verdicts_is_withdrawn(call->daemon->file_verdicts, terms.items[0].choices[0].text);

@@ -25,6 +25,7 @@ from stories import STORIES, TERMS, Happening
 from traffic import Plan
 
 Alert = dict[str, Any]
+PHISHING = "delivered-phishing"
 
 
 def newsletters(chance: random.Random, end: int) -> Iterator[Happening]:
@@ -66,7 +67,8 @@ def utc(at_ms: int) -> str:
 
 def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: dict[str, str], end: int) -> None:
     def of_kind(kind: str) -> list[tuple[list[str], int]]:
-        return [(sorted(alert["people"]), alert["count"]) for alert in alerts if alert["kind"] == kind]
+        return [(sorted(alert["people"]), alert["count"]) for alert in alerts
+                if alert["kind"] == kind and alert.get("watch") != PHISHING]
     check(of_kind("account") == [(["printer07"], 40)], f"the accounts: {of_kind('account')}")
     (abuse,) = (alert for alert in alerts if alert["kind"] == "account")
     check(abs(abuse["since_ms"] / 1000 - (end - 20 * HOUR)) < 300, f"it begins with the first message: {abuse}")
@@ -75,12 +77,13 @@ def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: dict[str, str
     check(files == due, f"the files: {files}, {due}")
     check((sorted(person.address for person in PEOPLE[200:205]), 5) in of_kind("malware"), f"{TERMS}: {alerts}")
     check(of_kind("mail") == [(sorted(person.address for person in PEOPLE[100:106]), 9)], f"{of_kind('mail')}")
+    check(sum(alert.get("watch") == PHISHING for alert in alerts) == 1, f"the delivered phishing: {alerts}")
     check(of_kind("web") == [(sorted(PEOPLE[i].account for i in (100, 103)), 3)], f"the clicks: {of_kind('web')}")
     for alert in alerts:
         search = {"key": "query", "value": alert["search"], "since_ms": alert["since_ms"],
                   "until_ms": alert["until_ms"]}
         check(cluster.call("report.count", search)["count"] == alert["count"], f"its search finds others: {alert}")
-        if alert["kind"] == "mail":
+        if alert["kind"] == "mail" and alert["watch"] != PHISHING:
             affected = cluster.nodes[0].muster("report", "affected", alert["search"], "--since", utc(alert["since_ms"]),
                                                "--until", utc(alert["until_ms"]))
             check(f"\\{PEOPLE[103].account}@" in affected, f"a click after the wave's end is missing: {affected}")

@@ -51,9 +51,9 @@ def open_alerts(site: Site) -> list[str]:
 
 
 def listed_alerts(node: Node) -> list[Json]:
-    """Of watches, the oldest first."""
+    """Of added watches, the oldest first. The ordinary traffic has phishing, which the built-in watch finds."""
     return sorted((one for done in (False, True) for one in node.call("alert.list", {"done": done}).get("alerts", [])
-                   if one.get("watch")), key=lambda one: one["number"])
+                   if one.get("watch") not in (None, "delivered-phishing")), key=lambda one: one["number"])
 
 
 def close_alert(site: Site, chance: random.Random) -> str:

@@ -200,7 +200,8 @@ def test_delivered_phishing_raises_one_alert(cluster: Cluster) -> None:
 
 def test_late_lines_raise_alerts_but_old_logs_do_not(cluster: Cluster) -> None:
     def threats(name: str, ago_ms: int) -> list[Record]:
-        return [mail(f"{name}@example.com", ago_ms, verdicts=one) for one in (PHISHING, ["antivirus positive 'Troj/A'"])]
+        return [mail(f"{name}@example.com", ago_ms, verdicts=one)
+                for one in (PHISHING, ["antivirus positive 'Troj/A'"])]
     submit(cluster, [*threats("imported", 5 * DAY_MS), with_file("ann@example.com", 6 * DAY_MS),
                      with_file("bob@example.com", 9 * DAY_MS, "cd" * 32), verdict(5 * DAY_MS)],
            run="import", is_import=True)
