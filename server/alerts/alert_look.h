@@ -11,15 +11,14 @@
 #include "store/alert_commands.h"
 #include "store/alerts.h"
 
-/* A line that was logged longer ago is of an old log. */
-#define ALERT_NEWS_MS UINT64_C(86400000)
-
 struct alert_look {
     /* The caller sets these, and zeroes the rest. */
     struct store *store;
     struct archive_reach reach;
     /* Wall clock. */
     uint64_t now_ms;
+    /* The cluster's feature level. */
+    uint64_t level;
     /* The look begins after this sequence, and moves it on, at most to `last`. */
     uint64_t through;
     uint64_t last;

@@ -154,12 +154,7 @@ static int run_alert_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_alerts_codec, &alerts, &exit_code)) {
         return exit_code;
     }
-    exit_code = print_alerts(cli, alerts.alerts, cli_has(cli, "--done"));
-    if (alerts.dropped > 0) {
-        (void)fprintf(stderr, "note: %llu open alerts were deleted because there were too many\n",
-                      (unsigned long long)alerts.dropped);
-    }
-    return exit_code;
+    return print_alerts(cli, alerts.alerts, cli_has(cli, "--done"));
 }
 
 static void print_utc(const char *option, uint64_t at_s)

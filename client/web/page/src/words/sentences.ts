@@ -362,10 +362,6 @@ export const sentences = {
   alerts_done: ['Done', '対応済み'],
   alerts_none_open: ['No alert is open.', '未対応のアラートはありません。'],
   alerts_none_done: ['No alert was done in the last 30 days.', '過去 30 日間に対応済みになったアラートはありません。'],
-  alerts_dropped: [
-    '{n} open {n:alert was|alerts were} deleted because there were too many.',
-    '件数が多すぎるため、未対応のアラート {n} 件が削除されました。',
-  ],
   alerts_next: ['Next page', '次のページ'],
   alerts_first: ['First page', '最初のページ'],
   alerts_raised: ['Alerts that muster has raised', 'muster が検出したアラート'],
