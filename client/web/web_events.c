@@ -131,6 +131,7 @@ static uint64_t hash_export(const struct rpc_export *export)
     mix(&hash, export->enabled);
     mix(&hash, export->only);
     mix(&hash, export->omitted);
+    mix(&hash, export->sends);
     mix_number(&hash, export->paused);
     return hash;
 }

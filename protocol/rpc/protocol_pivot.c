@@ -36,6 +36,7 @@ static const struct codec_field ask_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_pivot_ask, 1, observables, CODEC_LIST, PIVOT_OBSERVABLES_MAX,
                           &record_observable_codec),
     CODEC_OPTIONAL(struct rpc_pivot_ask, 2, again, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_pivot_ask, 3, links, CODEC_BOOL, 1),
 };
 const struct codec rpc_pivot_ask_codec = CODEC(struct rpc_pivot_ask, "pivot_ask", ask_fields);
 

@@ -235,8 +235,15 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct rpc_export, 24, not_selected, CODEC_U64, UINT64_MAX),
     CODED_FIELD(struct rpc_export, 25, cloud_pause_reason_coded),
     CODED_FIELD(struct rpc_export, 26, last_error_coded),
+    CODEC_OPTIONAL(struct rpc_export, 27, sends, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_export_codec = CODEC(struct rpc_export, "export", export_fields);
+
+static const struct codec_field export_enable_fields[] = {
+    CODEC_OPTIONAL(struct rpc_export_enable, 1, all, CODEC_BOOL, 1),
+};
+const struct codec rpc_export_enable_codec =
+    CODEC(struct rpc_export_enable, "export_enable", export_enable_fields);
 
 static const struct codec_field select_fields[] = {
     CODEC_FIELD(struct rpc_select, 1, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),

@@ -49,6 +49,7 @@ struct bundle_entity {
     bool settled;                        /* Delivered or rejected. */
     bool rejected;
     bool passed_over;  /* Not selected: settled from the start, and never sent. */
+    bool is_discarded; /* Its message was discarded: rejected from the start, and never sent. */
     bool put_off;      /* By an error that may pass, in the last answer. */
     unsigned left_out; /* Answers that named others and not this one, or only an unknown error. */
     struct status *reason; /* Of the rejection. */

@@ -45,6 +45,8 @@ struct cloud_ops {
     /* scanned_threats_complete(). May be NULL. */
     struct status (*complete_threats)(struct store *store, struct arena *arena,
                                       struct codec_list *records);
+    /* discarded_messages_mark(). May be NULL. */
+    struct status (*mark_discarded)(struct store *store, struct codec_list *records);
     /* Put cloud_ask_connector() to the registered machine, another member. OK: cloud_on_connector()
      * comes once, later, unless it is cancelled. */
     struct status (*ask_connector)(void *context, const struct registration_view *intent);

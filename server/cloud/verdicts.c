@@ -283,6 +283,8 @@ void verdicts_ask(struct verdicts *verdicts, struct verdict_question *question)
     static const struct verdicts_gate withheld = {
         .why = "withheld",
         .what = "`export omit` withholds it; it is sent only on request (--again)"};
+    static const struct verdicts_gate unchosen = {.why = "off",
+                                                  .what = "a link is sent only on request"};
     struct verdict_question **end = &verdicts->questions;
     uint64_t now_ms = verdicts->ops->now_ms(verdicts->context);
 
@@ -299,6 +301,8 @@ void verdicts_ask(struct verdicts *verdicts, struct verdict_question *question)
             answer_kept(want, kept);
         } else if (question->wish == WISH_ROW && want->verdict.withheld.size > 0) {
             answer_none(question, want, &withheld);
+        } else if (question->wish == WISH_ROW && want->is_unchosen_link) {
+            answer_none(question, want, &unchosen);
         }
     }
     while (*end != NULL) {

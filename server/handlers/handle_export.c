@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/cloud.h"
 #include "cloud/cloud.h"
 #include "handlers.h"
@@ -19,6 +20,9 @@
 
 #define PAGE_LIMIT_DEFAULT 100
 
+/* "nothing,subjects" clears the omissions and adds one in a single step, so no subject leaves in between. */
+#define CLEARING "nothing,"
+
 struct status handle_export_status(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
@@ -30,33 +34,46 @@ struct status handle_export_status(struct call *call, const struct rpc_empty *in
     return call_reply(call, &view);
 }
 
-struct status handle_export_enable(struct call *call, const struct rpc_empty *in)
+static bool is_at_keeping_level(struct call *call)
 {
-    (void)in;
-    struct export_view export;
-    bool widens =
-        !failed(store_export(call->daemon->store, &call->arena, &export)) && export.only_threats;
-    struct command command = {
-        .type = COMMAND_EXPORT_CONSENT,
-        .body.export_consent = {.consent = CONSENT_GIVEN},
-    };
-    return call_change(
-        call, &command,
-        widens ? "enabled for all records, no longer for threats only; `muster export enable "
-                 "--only threats` limits it again"
-               : "enabled for all records; `muster export status` shows the progress");
+    uint64_t level;
+    return !failed(store_level(call->daemon->store, &level)) && level >= EXPORT_KEEPING_LEVEL;
 }
 
-/* A method of its own: an older node would ignore a new parameter of export.enable, and send all. */
-struct status handle_export_select(struct call *call, const struct rpc_select *in)
+static struct status enable_threats(struct call *call)
 {
     struct command command = {.type = COMMAND_EXPORT_SELECT,
                               .body.export_select.only_threats = true};
-    if (!slice_equal(in->only, slice_of("threats"))) {
-        return fail_as(STATUS_INVALID, CODED_EXPORT_SELECTION_INVALID());
-    }
     return call_change(call, &command,
                        "enabled for threats only; `muster export status` shows the progress");
+}
+
+struct status handle_export_enable(struct call *call, const struct rpc_export_enable *in)
+{
+    struct export_view export;
+    const struct status status = store_export(call->daemon->store, &call->arena, &export);
+    if (failed(status)) {
+        return status;
+    }
+    if (!in->all && !view_export_selects_all(&export)) {
+        return enable_threats(call);
+    }
+    struct command command = {
+        .type = COMMAND_EXPORT_CONSENT,
+        .body.export_consent = {.consent = CONSENT_GIVEN,
+                                .keeps_selection = !in->all && is_at_keeping_level(call)},
+    };
+    return call_change(call, &command,
+                       "enabled for all records%s; `muster export status` shows the progress",
+                       in->all ? "" : ", as before");
+}
+
+struct status handle_export_select(struct call *call, const struct rpc_select *in)
+{
+    if (!slice_is(in->only, "threats")) {
+        return fail_as(STATUS_INVALID, CODED_EXPORT_SELECTION_INVALID());
+    }
+    return enable_threats(call);
 }
 
 static struct status on_disabled(struct call *call)
@@ -92,11 +109,30 @@ struct status handle_export_disable(struct call *call, const struct rpc_empty *i
 
 struct status handle_export_omit(struct call *call, const struct rpc_omit *in)
 {
-    struct command command = {.type = COMMAND_EXPORT_OMIT};
-    if (!sighting_omitted_parse(in->omitted, &command.body.export_omit.omitted)) {
+    struct export_view export;
+    uint64_t omitted = 0;
+    char words[SIGHTING_OMITTED_SIZE];
+    const bool sets = slice_begins(in->omitted, CLEARING);
+    struct slice list = in->omitted;
+    if (sets) {
+        (void)slice_take_until(&list, ",");
+    }
+    if (!sighting_omitted_parse(list, &omitted)) {
         return fail_as(STATUS_INVALID, CODED_EXPORT_OMIT_INVALID());
     }
-    return call_change(call, &command, "applies from now on; data already sent stays in Cisco XDR");
+    const struct status status = store_export(call->daemon->store, &call->arena, &export);
+    if (failed(status)) {
+        return status;
+    }
+    const bool adds = !sets && omitted != 0;
+    omitted |= adds ? export.omitted : 0;
+    struct command command = {
+        .type = COMMAND_EXPORT_OMIT,
+        .body.export_omit = {.omitted = omitted, .adds = adds && is_at_keeping_level(call)},
+    };
+    return call_change(call, &command,
+                       "withholding %s from now on; data already sent stays in Cisco XDR",
+                       sighting_omitted_words(omitted, words));
 }
 
 struct status handle_export_pause(struct call *call, const struct rpc_pause *in)

@@ -140,9 +140,10 @@ static void on_verdicts(struct verdict_question *question, struct status status)
     call_release(call);
 }
 
-static struct status read_wants(struct call *call, const struct codec_list *observables,
+static struct status read_wants(struct call *call, const struct rpc_pivot_ask *in,
                                 struct verdict_question *question)
 {
+    const struct codec_list *observables = &in->observables;
     const struct record_observable *asked = observables->items;
     struct status status = OK;
     question->wants = arena_alloc(&call->arena, observables->count, sizeof *question->wants);
@@ -150,6 +151,7 @@ static struct status read_wants(struct call *call, const struct codec_list *obse
     for (size_t i = 0; i < observables->count && !failed(status); i++) {
         struct verdict_want *want = &question->wants[question->count++];
         status = pivot_normalise(asked[i].type, asked[i].value, &call->arena, &want->observable);
+        want->is_unchosen_link = !in->links && slice_equal(want->observable.type, slice_of("url"));
         want->verdict.type = asked[i].type;
         want->verdict.value = asked[i].value;
         want->verdict.withheld =
@@ -163,7 +165,7 @@ struct status handle_pivot_verdicts(struct call *call, const struct rpc_pivot_as
     struct verdict_question *question = arena_alloc(&call->arena, 1, sizeof *question);
     struct status status = check_cloud_leader(call);
     if (!failed(status)) {
-        status = read_wants(call, &in->observables, question);
+        status = read_wants(call, in, question);
     }
     if (failed(status)) {
         return status;

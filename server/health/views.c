@@ -13,6 +13,7 @@
 #include "catalogue/maintenance.h"
 #include "cluster/neighbours.h"
 #include "host_duties.h"
+#include "https/scopes.h"
 #include "node/names.h"
 #include "problems.h"
 #include "protocol/record.h"
@@ -250,6 +251,63 @@ static struct slice export_enabled_words(const struct export_view *export)
     return slice_of(export->enabled ? "by registration" : "no");
 }
 
+bool view_export_selects_all(const struct export_view *export)
+{
+    return !export->only_threats && (export->enabled || export->delivered_at_ms != 0);
+}
+
+/* A client that Cisco XDR has not accepted yet may turn out to have any scope. */
+static bool may_have_scope(const struct credential_view *client, const char *scope)
+{
+    return !client->verified || scopes_cover(client->scopes, slice_of(scope));
+}
+
+/* A pause only delays what is sent, so it takes nothing off the list. */
+static struct status list_sent(struct daemon *daemon, struct arena *arena,
+                               const struct export_view *export, struct slice *out)
+{
+    struct registration_view registration;
+    struct credential_view client = {0};
+    struct status status = store_registration(daemon->store, arena, &registration);
+    if (failed(status)) {
+        return status;
+    }
+    status = store_credential(daemon->store, arena, (struct slice){0}, &client);
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        return status;
+    }
+    const bool has_client = !failed(status);
+    const bool exports = has_client && export->enabled;
+    const bool acts_unasked = has_client && export->consent != CONSENT_REFUSED;
+    const struct {
+        bool is_sent;
+        const char *word;
+    } rows[] = {
+        {exports, export->only_threats ? "threats" : "records"},
+        {exports && daemon->config.export_reports_s != 0, "reports"},
+        {acts_unasked && (may_have_scope(&client, "casebook:write") ||
+                          may_have_scope(&client, "private-intel/casebook:write")),
+         "cases"},
+        {acts_unasked && strcmp(daemon->config.verdicts, "screen") == 0 &&
+             may_have_scope(&client, "enrich/observables/deliberate:read"),
+         "verdicts"},
+        {has_client, "lookups"},
+        {registration_method(registration.through)->is_module &&
+             (registration.state == REGISTRATION_REGISTERING ||
+              registration.state == REGISTRATION_REGISTERED),
+         "relay"},
+    };
+    struct slice words = {0};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].is_sent) {
+            words = words.size == 0 ? slice_of(rows[i].word)
+                                    : view_text(arena, "%.*s,%s", SLICE_ARG(words), rows[i].word);
+        }
+    }
+    *out = words.size > 0 ? words : slice_of("nothing");
+    return OK;
+}
+
 _Static_assert(OUTBOX_UNLIMITED == RECORD_NUMBER_MAX, "how the tool knows that there is no limit");
 
 struct status view_export(struct daemon *daemon, struct arena *arena, bool stale,
@@ -275,7 +333,7 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .dead_lettered = view.dead_lettered,
         .discarded = view.discarded,
         .not_selected = view.not_selected,
-        .only = slice_of(view.only_threats ? "threats" : ""),
+        .only = slice_of(view_export_selects_all(&view) ? "" : "threats"),
         .duplicates = view.duplicates,
         .paused = view.paused,
         .pause_reason = view.pause_reason,
@@ -297,7 +355,7 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .omitted = arena_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
         .freshness = daemon_freshness(daemon, stale),
     };
-    return OK;
+    return list_sent(daemon, arena, &view, &out->sends);
 }
 
 static bool refuses_entries(struct daemon *daemon, uint64_t node_id)

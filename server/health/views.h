@@ -14,6 +14,9 @@ MUST_USE struct status view_members(struct daemon *daemon, struct arena *arena,
                                     const struct consensus_status *raft, struct codec_list *out);
 MUST_USE struct status view_registration(struct daemon *daemon, struct arena *arena,
                                          struct rpc_registration *out);
+/* Whether all records are exported, or were until the export was disabled. A cluster that has not chosen yet, or has
+ * never sent a record by its choice, selects threats. */
+bool view_export_selects_all(const struct export_view *export);
 MUST_USE struct status view_export(struct daemon *daemon, struct arena *arena, bool stale,
                                    struct rpc_export *out);
 MUST_USE struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,

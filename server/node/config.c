@@ -100,7 +100,7 @@ const struct config_row config_rows[] = {
          "system."),
     TEXT(verdicts, CONFIG_TEXT, "screen",
          "Observables for which the leader asks Cisco XDR for verdicts: screen (all that a user "
-         "has on screen), click (only on request) or off."),
+         "has on screen, except links), click (only on request) or off."),
     TEXT(respond_role, CONFIG_TEXT, "operator",
          "Lowest role for response actions: operator or admin. Use the same value on all members."),
     TEXT(connector_url, CONFIG_LOCAL, "http://127.0.0.1:8080",

@@ -16,6 +16,7 @@
 #include "base/number.h"
 #include "catalogue/cluster.h"
 #include "catalogue/records.h"
+#include "health/views.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
@@ -25,6 +26,7 @@
 #include "protocol/search_params.h"
 #include "protocol/search_results.h"
 #include "protocol/web_messages.h"
+#include "protocol/withheld.h"
 #include "store/command.h"
 
 #define UNMIXED_LEVEL 2
@@ -336,6 +338,41 @@ static struct status check_grants(struct call *call)
     return OK;
 }
 
+/* A leader of 0.8.0 would export all records, although nobody has chosen that. */
+static struct status check_export_enable(struct call *call)
+{
+    struct export_view export;
+    if (!is_led_below(call, EXPORT_KEEPING_LEVEL)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status) || ((const struct rpc_export_enable *)call->in)->all ||
+        (!failed(store_export(call->daemon->store, &call->arena, &export)) &&
+         view_export_selects_all(&export))) {
+        return status;
+    }
+    return call_refuse(call, REFUSAL_LEVEL);
+}
+
+/* A leader of 0.8.0 would replace the list, and send what is withheld now. */
+static struct status check_export_omit(struct call *call)
+{
+    struct export_view export;
+    uint64_t omitted = 0;
+    if (!is_led_below(call, EXPORT_KEEPING_LEVEL)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status) ||
+        !sighting_omitted_parse(((const struct rpc_omit *)call->in)->omitted, &omitted) ||
+        omitted == 0 ||
+        (!failed(store_export(call->daemon->store, &call->arena, &export)) &&
+         (export.omitted & ~omitted) == 0)) {
+        return status;
+    }
+    return call_refuse(call, REFUSAL_LEVEL);
+}
+
 static struct status (*const method_checks[RPC_METHOD_COUNT])(struct call *call) = {
     [RPC_REGISTRATION_REGISTER] = check_registrant,
     [RPC_ALERT_DONE] = check_alert_done,
@@ -343,6 +380,8 @@ static struct status (*const method_checks[RPC_METHOD_COUNT])(struct call *call)
     [RPC_WATCH_ADD] = check_watch,
     [RPC_AUDIT_LIST] = check_audit_list,
     [RPC_OPERATOR_GRANTS] = check_grants,
+    [RPC_EXPORT_ENABLE] = check_export_enable,
+    [RPC_EXPORT_OMIT] = check_export_omit,
 };
 
 struct status mixed_check_call(struct call *call)

@@ -150,6 +150,7 @@ enum refusal apply_export_pause(struct apply *apply, const struct export_pause *
 
 static const struct codec_field export_consent_fields[] = {
     CODEC_FIELD(struct export_consent, 1, consent, CODEC_U64, CONSENT_REFUSED),
+    CODEC_SINCE(struct export_consent, 2, keeps_selection, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
 };
 COMMAND_CODEC(export_consent);
 
@@ -161,7 +162,8 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     }
     export_row_get(apply->txn, &row);
     row.consent = consent->consent;
-    row.only_threats = row.only_threats && consent->consent != CONSENT_GIVEN;
+    row.only_threats =
+        row.only_threats && (consent->consent != CONSENT_GIVEN || consent->keeps_selection);
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
@@ -183,6 +185,7 @@ enum refusal apply_export_select(struct apply *apply, const struct export_select
 
 static const struct codec_field export_omit_fields[] = {
     CODEC_FIELD(struct export_omit, 1, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
+    CODEC_SINCE(struct export_omit, 2, adds, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
 };
 COMMAND_CODEC(export_omit);
 
@@ -190,7 +193,7 @@ enum refusal apply_export_omit(struct apply *apply, const struct export_omit *om
 {
     struct export_row row;
     export_row_get(apply->txn, &row);
-    row.omitted = omit->omitted;
+    row.omitted = omit->omitted | (omit->adds ? row.omitted : 0);
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

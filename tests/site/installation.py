@@ -76,12 +76,12 @@ class Installation:
         wait_for("the cluster's level allows a relay", lambda: self.node.call("registration.enable", relay), 30,
                  PASSING)
         self.node.muster("registration", "register", "--yes")
-        self.node.muster("export", "enable", "--yes")
+        self.node.muster("export", "enable", "--all", "--yes")
         (instance,) = self.cloud.json("/instances")["instances"].values()
         self.relay_secret = instance["settings"]["authorization-header"]
 
     def omit(self, omitted: tuple[str, ...]) -> None:
-        self.node.call("export.omit", {"omitted": ",".join(omitted) or "nothing"})
+        self.node.call("export.omit", {"omitted": ",".join(["nothing", *omitted])})
 
     def run(self, program: str, *arguments: object, zone: str = "Pacific/Auckland") -> str:
         """By default in a zone that nothing at the site has."""

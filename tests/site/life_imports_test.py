@@ -91,7 +91,7 @@ def test_receiver_reports_a_wrong_zone(world: World) -> None:
 def test_pending_records_are_not_exported(world: World) -> None:
     site = Site(world, 1, LARGE_STORE_MIB, Equipment.NONE)
     site.form(1)
-    site.muster("export", "enable", "--yes")
+    site.muster("export", "enable", "--all", "--yes")
     site.muster("export", "pause")
     for serial in "BEFORE", "WRONG", "AFTER":
         Feed(site.nodes[0]).mail(serial, bare_lines(1), site.model.now - 9 * DAY)

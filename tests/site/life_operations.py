@@ -302,7 +302,7 @@ def switch_export(site: Site, _chance: random.Random) -> str:
     word = "disable" if state.is_export_enabled else "enable"
     state.is_export_enabled = not state.is_export_enabled
     site.model.allow()
-    site.muster("export", word, *["--yes"] * state.is_export_enabled)
+    site.muster("export", word, *["--all", "--yes"] * state.is_export_enabled)
     return word
 
 

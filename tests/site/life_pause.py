@@ -42,7 +42,7 @@ def give_turns(site: Site, deleted: int) -> None:
     site.feed_new([site.appliances.access_log(model.now - 3 * DAY, model.now - 2 * DAY, REQUESTS)])
     wait_expired(True)
     if not model.state.is_export_enabled:
-        site.muster("export", "enable", "--yes")
+        site.muster("export", "enable", "--all", "--yes")
     wait_for("the exporter has had its turn", has_exporter_decided, ignore=PASSING)
     site.muster("retention", "confirm", "web", "--yes")
     wait_expired(False)

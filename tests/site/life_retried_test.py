@@ -31,7 +31,7 @@ def test_deleted_in_time(world: World) -> None:
     site = Site(world, 1, 1024, Equipment.NONE)
     site.form(1)
     site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
-    site.muster("export", "enable", "--yes")
+    site.muster("export", "enable", "--all", "--yes")
     site.muster("retention", "set", "mail", "10", "--yes")
     numbers, now = site.appliances.old_numbers, site.model.now
     site.appliances.has_amp_log = True
@@ -52,7 +52,7 @@ def test_watched_wave(world: World) -> None:
     site = Site(world, 1, 1024, Equipment.NONE)
     site.form(1)
     site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
-    site.muster("export", "enable", "--yes")
+    site.muster("export", "enable", "--all", "--yes")
     wave, logs = make_wave(site, random.Random(1), site.model.now)
     site.muster("watch", "add", "wave", " or ".join(f"sender:{message_of(one).mail.sender}" for one in wave.items))
     site.feed_new(logs)

@@ -206,7 +206,7 @@ class Site:
         return self.cluster.leader().muster(*words, secret=secret)
 
     def omit(self, omissions: set[str]) -> None:
-        self.cluster.call("export.omit", {"omitted": ",".join(sorted(omissions)) or "nothing"})
+        self.cluster.call("export.omit", {"omitted": ",".join(["nothing", *sorted(omissions)])})
 
     # ---- Time ----
 

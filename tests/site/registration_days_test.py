@@ -150,7 +150,7 @@ def test_other_region(site: Site) -> None:
     has_words(estate.problems()["region"]["what"], "EUROPE", "AMERICAS")
     lines = a.call("audit.list", {"limit": 1000})["lines"]
     check("connector (EUROPE)" in [line["target"] for line in lines], "the audit does not name the region")
-    a.muster("export", "enable", "--yes")
+    a.muster("export", "enable", "--all", "--yes")
     has_words(a.muster("registration", "disable", "--yes"), "the export continues")
     check("region" not in estate.problems(), "a disabled service has no region")
 

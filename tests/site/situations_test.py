@@ -360,7 +360,7 @@ def test_withheld_in_a_scan(one: Gateway) -> None:
     cloud = one.site.cloud
     cases = (("subjects", "Dismissal"), ("subjects", "解雇通知書"), ("recipients", "ann=corp.example"))
     for mid, (omission, secret) in zip((10, 20, 30), cases):
-        one.site.node.call("export.omit", {"omitted": omission})
+        one.site.node.call("export.omit", {"omitted": f"nothing,{omission}"})
         cloud.post("/transcript", {})
         one.feed(at(0, *arrives(mid, secret if omission == "subjects" else "Order", ANN), *rewritten(mid, mid + 1),
                     scanned(mid, f"{secret}.htm"), *leaves(mid + 1)))

@@ -117,6 +117,7 @@ struct cli {
     /* Of all answers so far, in `values_arena`: see cli_notes.h. */
     struct codec_list notes;
     bool lacks_archive;
+    bool lacks_rows;               /* See cli_notes_more(). */
     struct connection *connection; /* NULL until the first call. */
     struct arena arena;            /* Lives as long as the call of the tool. */
 };

@@ -77,9 +77,36 @@ void cloud_lines_balance(const struct rpc_export *export)
         (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
         (void)printf(" + %s discarded", output_count(export->discarded, dead));
     }
-    if (export->not_selected > 0 || export->only.size > 0) {
+    if (export->not_selected > 0 || (export->only.size > 0 && !slice_is(export->enabled, "no"))) {
         (void)printf(" + %s not selected", output_count(export->not_selected, dead));
     }
+}
+
+static struct slice name_sent(struct slice word)
+{
+    static const char *const names[][2] = {
+        {"records", "all mail and web records"}, {"reports", "hourly reports"},
+        {"cases", "cases and their notes"},      {"verdicts", "automatic lookups"},
+        {"lookups", "lookups on request"},       {"relay", "the relay's answers"},
+    };
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (slice_is(word, names[i][0])) {
+            return slice_of(names[i][1]);
+        }
+    }
+    return word;
+}
+
+struct slice cloud_lines_sent(struct cli *cli, const struct rpc_export *export)
+{
+    struct buffer text = {0};
+    for (struct slice rest = export->sends; rest.size > 0;) {
+        const struct slice name = name_sent(slice_take_until(&rest, ","));
+        buffer_print(&text, "%s%.*s", text.size > 0 ? ", " : "", SLICE_ARG(name));
+    }
+    const struct slice sent = arena_copy(&cli->arena, buffer_slice(&text));
+    buffer_release(&text);
+    return sent;
 }
 
 void cloud_lines_export(struct cli *cli, const struct rpc_export *export, bool page)

@@ -16,4 +16,7 @@ void cloud_lines_export(struct cli *cli, const struct rpc_export *export, bool p
 /* "1,234 produced = 1,200 exported + 34 pending", without an end of line. */
 void cloud_lines_balance(const struct rpc_export *export);
 
+/* All that goes to Cisco XDR, in words. Empty if the node is too old to say. */
+struct slice cloud_lines_sent(struct cli *cli, const struct rpc_export *export);
+
 #endif

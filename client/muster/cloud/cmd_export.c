@@ -6,14 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cloud_lines.h"
 #include "protocol/methods.h"
 #include "protocol/record.h"
-#include "protocol/withheld.h"
 
 static int show_export(struct cli *cli, const void *result, bool compact)
 {
@@ -22,6 +21,7 @@ static int show_export(struct cli *cli, const void *result, bool compact)
         {"enabled", "enabled", COLUMN_TEXT},
         {"only", "only", COLUMN_TEXT},
         {"omitted", "omitted", COLUMN_TEXT},
+        {"to Cisco XDR", "sends", COLUMN_TEXT},
         {"exporter", "exporter", COLUMN_TEXT},
         {"paused", "paused", COLUMN_YES_NO},
         {"paused because", "pause_reason", COLUMN_TEXT},
@@ -45,6 +45,7 @@ static int show_export(struct cli *cli, const void *result, bool compact)
     cloud_lines_balance(export);
     (void)printf("\n");
     struct rpc_export shown = *export;
+    shown.sends = cloud_lines_sent(cli, export);
     shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
     bool unlimited = export->outbox_max == RECORD_NUMBER_MAX;
     return output_facts(cli, &rpc_export_codec, &shown, columns,
@@ -57,46 +58,34 @@ static int run_export_status(struct cli *cli)
     return cmd_read(cli, RPC_EXPORT_STATUS, &export, show_export);
 }
 
-static int enable_for_threats(struct cli *cli)
-{
-    const struct rpc_select select = {.only = cli_value(cli, "--only")};
-    int exit_code = CLI_EXIT_USAGE;
-    if (!slice_equal(select.only, slice_of("threats"))) {
-        return cli_usage(cli, "--only takes one value: threats");
-    }
-    if (!cli_confirm(
-            cli, &exit_code,
-            "For every message that is a threat, the sender, recipients, subject, addresses, "
-            "links, and file names and hashes will be sent to your organisation's private "
-            "intelligence store in Cisco XDR, and so will the full URL of every web request "
-            "that is one. Other records, even those pending now, will never be sent. `muster "
-            "export omit` leaves more out.")) {
-        return exit_code;
-    }
-    return cli_call(cli, RPC_EXPORT_SELECT, &select, NULL);
-}
-
 static int run_export_enable(struct cli *cli)
 {
-    struct rpc_empty empty = {0};
-    struct rpc_export export = {0};
-    if (cli_has(cli, "--only")) {
-        return enable_for_threats(cli);
+    const struct rpc_export_enable enable = {.all = cli_has(cli, "--all")};
+    const struct rpc_select select = {.only = cli_value(cli, "--only")};
+    const bool selects = cli_has(cli, "--only");
+    if (selects && (enable.all || !slice_is(select.only, "threats"))) {
+        return cli_usage(cli, "give either --all or --only threats");
     }
-    int exit_code = cli_has(cli, "--yes") ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
-    const char *warning =
-        export.only.size > 0 ? "The export is limited to threats; this ends that limit. " : "";
+    struct rpc_export export = {.only = select.only};
+    int exit_code = 0;
+    if (!selects && !enable.all && !cli_has(cli, "--yes")) {
+        exit_code = cli_call(cli, RPC_EXPORT_STATUS, &(struct rpc_empty){0}, &export);
+    }
+    const bool is_all = export.only.size == 0;
     if (exit_code != 0 ||
         !cli_confirm(cli, &exit_code,
-                     "%sFor every message that the appliances handle, the sender, recipients, "
-                     "subject, addresses, links, and file names and hashes will be sent to your "
-                     "organisation's private intelligence store in Cisco XDR. If access logs are "
-                     "read, now or later, so will the full URL of every web request. `muster "
-                     "export omit` leaves some of it out, and `--only threats` is recommended.",
-                     warning)) {
+                     "For every message that %s, the sender, recipients, subject, addresses, "
+                     "links, and file names and hashes will be sent to your organisation's private "
+                     "intelligence store in Cisco XDR, and so will the full URL of every web "
+                     "request%s. `muster export omit` leaves some of it out.",
+                     is_all ? "the appliances handle" : "is a threat",
+                     is_all ? ""
+                            : " that is one. Other records, even those pending now, will never be "
+                              "sent")) {
         return exit_code;
     }
-    return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
+    return selects ? cli_call(cli, RPC_EXPORT_SELECT, &select, NULL)
+                   : cli_call(cli, RPC_EXPORT_ENABLE, &enable, NULL);
 }
 
 static int run_export_disable(struct cli *cli)
@@ -105,42 +94,10 @@ static int run_export_disable(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
 }
 
-/* The new list replaces the old one, although the user may have meant to add to it. A terminal asks
- * for confirmation. A script only gets a warning, so that scripts for earlier releases keep working. */
-static bool may_replace_omitted(struct cli *cli, struct slice list, int *exit_code)
-{
-    struct rpc_empty empty = {0};
-    struct rpc_export export = {0};
-    char dropped[SIGHTING_OMITTED_SIZE];
-    char both[SIGHTING_OMITTED_SIZE];
-    uint64_t before = 0;
-    uint64_t after = 0;
-    if (!sighting_omitted_parse(list, &after) || after == 0) {
-        return true;
-    }
-    *exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
-    if (*exit_code != 0) {
-        return false;
-    }
-    if (!sighting_omitted_parse(export.omitted, &before) || (before & ~after) == 0) {
-        return true;
-    }
-    (void)fprintf(stderr,
-                  "This replaces the list, and no longer withholds %s. To add to the list: "
-                  "`muster export omit %s`.\n",
-                  sighting_omitted_words(before & ~after, dropped),
-                  sighting_omitted_words(before | after, both));
-    return isatty(STDIN_FILENO) == 0 ||
-           cli_confirm(cli, exit_code, "What is sent cannot be taken back.");
-}
-
 static int run_export_omit(struct cli *cli)
 {
     struct rpc_omit omit = {.omitted = cli_argument(cli, 0)};
-    int exit_code = 0;
-    return may_replace_omitted(cli, omit.omitted, &exit_code)
-               ? cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL)
-               : exit_code;
+    return cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL);
 }
 
 static int run_export_pause(struct cli *cli)
@@ -242,10 +199,11 @@ const struct cli_command export_commands[] = {
     },
     {
         .words = "export enable",
-        .summary = "Enable the export of mail metadata to Cisco XDR: all, or only threats",
-        .example = "muster export enable --only threats",
+        .summary = "Export threats to Cisco XDR, or whatever was chosen earlier",
+        .example = "muster export enable",
         .options = CLI_OPTIONS(CLI_OPTION_YES,
-                               CLI_OPTION("--only", "threats", "Send only threats (recommended)")),
+                               CLI_FLAG("--all", "Also send clean mail and ordinary web requests"),
+                               CLI_OPTION("--only", "threats", "Go back from --all to threats")),
         .run = run_export_enable,
     },
     {
@@ -257,8 +215,8 @@ const struct cli_command export_commands[] = {
     {
         .words = "export omit",
         .arguments = {"WHAT[,WHAT]", 1, 1},
-        .summary =
-            "Set what Cisco XDR does not get: subjects, recipients, internal, web-urls, or nothing",
+        .summary = "Withhold more from Cisco XDR: subjects, recipients, internal, web-urls; "
+                   "`nothing` clears the list",
         .example = "muster export omit subjects,recipients",
         .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_export_omit,

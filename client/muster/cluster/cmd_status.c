@@ -339,6 +339,10 @@ static void print_facts(struct cli *cli, const struct rpc_cluster_status *status
     cloud_lines_registration(cli, &status->registration);
     print_title(cli, "export");
     print_export(cli, &status->export, true);
+    if (status->export.sends.size > 0) {
+        print_title(cli, "to Cisco XDR");
+        (void)printf("%s\n", output_safe(&cli->arena, cloud_lines_sent(cli, &status->export)));
+    }
     print_storage(cli, status);
     if (status_view_is_suspended(status)) {
         return;

@@ -219,7 +219,8 @@ static int run_pivot_verdicts(struct cli *cli)
         }
     }
     const struct rpc_pivot_ask ask = {.observables = {observables, cli->argument_count},
-                                      .again = cli_has(cli, "--again")};
+                                      .again = cli_has(cli, "--again"),
+                                      .links = true};
     if (ask.again && !may_send_values(cli, observables, cli->argument_count, &exit_code)) {
         return exit_code;
     }

@@ -69,6 +69,7 @@ MUST_USE struct status pivot_normalise(struct slice type, struct slice value, st
 struct rpc_pivot_ask {
     struct codec_list observables; /* record_observable */
     bool again; /* A person wants them anew: before what is asked for rows on a screen. */
+    bool links; /* A person has chosen them. Without this or `again`, no URL is sent. */
 };
 extern const struct codec rpc_pivot_ask_codec;
 

@@ -324,10 +324,13 @@ struct rpc_export {
     uint64_t calls_last_hour; /* By this cluster: bundles, and tokens asked for. */
     struct slice enabled;     /* yes, no, or by registration: what allows it to send. */
     struct slice omitted;     /* subjects, recipients, internal, web-urls, with commas; nothing */
-    struct slice only;        /* "threats"; empty: all records are selected. */
+    struct slice only;        /* "threats"; empty: all. While disabled: what enabling selects. */
     uint64_t not_selected;
     struct coded cloud_pause_reason_coded;
     struct coded last_error_coded;
+    /* All that goes to Cisco XDR, with commas: threats or records, reports, cases, verdicts, lookups, relay.
+     * Or "nothing". */
+    struct slice sends;
 };
 extern const struct codec rpc_export_codec;
 
@@ -842,13 +845,18 @@ extern const struct codec rpc_records_codec;
 
 /* ---- export ---- */
 
+struct rpc_export_enable {
+    bool all; /* Also clean mail and ordinary web requests. */
+};
+extern const struct codec rpc_export_enable_codec;
+
 struct rpc_select {
     struct slice only; /* As in rpc_export. */
 };
 extern const struct codec rpc_select_codec;
 
 struct rpc_omit {
-    struct slice omitted; /* As in rpc_export. */
+    struct slice omitted; /* As in rpc_export. It adds, unless its first word is "nothing". */
 };
 extern const struct codec rpc_omit_codec;
 

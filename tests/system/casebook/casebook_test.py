@@ -140,7 +140,7 @@ def disabled(cluster: Cluster) -> None:
     wait_for("a row on a screen gets no verdict", lambda: verdict(False).get("why") == "off", 60, PASSING)
     check(not cluster.cloud.requests(path), "the cloud was asked")
     wait_for("a person gets one", lambda: verdict(True) and cluster.cloud.requests(path), 60, PASSING)
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
 
 
 def missing_scopes(cluster: Cluster, number: str) -> None:

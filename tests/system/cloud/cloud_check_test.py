@@ -116,7 +116,7 @@ class Check:
         self.a.muster("export", "omit", "internal")
         check_equal("senders", self.tile("top-senders")[2:], [first, "| (withheld) | 2 | 0 | 0 |"])
         check_equal("links", [one["url"] for one in self.ask("refer/observables", asked)["data"]], links[:1])
-        self.a.muster("export", "omit", "recipients")
+        self.a.muster("export", "omit", "nothing,recipients")
         check("@" not in json.dumps(self.tile("top-senders")), "a sender may be a recipient, too")
 
     def unproven(self) -> None:

@@ -39,7 +39,7 @@ def stall_feed(cluster: Cluster) -> None:
 
 def full_queue(cluster: Cluster) -> None:
     node = cluster.nodes[0]
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     for first in range(1, OUTBOX_MAX, BATCH):
         cluster.call("records.submit", records(first, BATCH))
     check("new mail is not being stored" in node.muster("status"), "status says that the queue is full")
@@ -64,7 +64,7 @@ def failing_export(cluster: Cluster) -> None:
     cluster.call("records.submit", records(5000, 3))
     cluster.cloud.fault(path="/ctia/bundle/import", count=1000, action="status", status=503)
     cluster.add_credentials()
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the cloud fails", cluster.cloud.fired, 120)
     cluster.nodes[0].muster(*DISCARD, "--yes")
     cluster.cloud.clear_faults()
@@ -92,6 +92,6 @@ def test_without_an_export_the_queue_is_never_full(world: World) -> None:
     check_equal("problems of the export", [one for one in cluster.call("cluster.status").get("problems", [])
                                            if one["about"] == "export"], [])
     cluster.add_credentials()
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the rest is exported", lambda: balance(cluster) == [1000, 0, 2000], 120)
     check_equal("sightings in the cloud", len(cluster.cloud.external_ids()), 1000)

@@ -38,7 +38,7 @@ def first_reports(cluster: Cluster) -> None:
     waits = times_logged(cluster, "hourly reports wait")
     wait_for("some rounds pass", lambda: times_logged(cluster, "hourly reports wait") >= waits + 3)
     check_equal("imports without permission", cluster.cloud.requests(IMPORT), [])
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("two hours are reported", lambda: sorted(reports(cluster)) == [1, 4])
     report = reports(cluster)[4]
     check_equal("the table", report["data"]["rows"],
@@ -82,7 +82,7 @@ def test_a_part_of_an_hour_is_not_reported(world: World) -> None:
     records = [record(mid, 3) for mid in range(1, RECORDS_MAX + 51)]
     for at in range(0, len(records), 100):
         cluster.call("records.submit", {"records": records[at:at + 100]})
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the first record is deleted",
              lambda: not cluster.call("records.search", {"key": "mid", "value": "1"}).get("records"), 60)
     node.stop()

@@ -8,6 +8,7 @@ import base64
 import http.client
 import json
 import os
+import re
 import ssl
 import time
 import urllib.parse
@@ -126,13 +127,14 @@ def nothing_leaves_by_itself(site: Site) -> str:
     """Returns the case that holds marks."""
     site.cloud.post("/transcript", {})
     site.node.muster("export", "omit", "subjects,recipients,internal,web-urls")
-    site.node.muster("export", "enable", "--yes")
+    site.node.muster("export", "enable", "--all", "--yes")
     site.submit(marked_mail(1), web_request(1))
     wait_delivered(site.cluster)
     wait_for("an hourly report is sent", lambda: "E-mail report for the hour" in site.transcript(), 60)
 
     seen = observables(("url", REQUEST), ("domain", HOST), *(("url", link) for link in LINKS))
-    verdicts = site.cluster.call("pivot.verdicts", {"observables": [*seen, *observables(("domain", "a.example"))]})
+    verdicts = site.cluster.call("pivot.verdicts", {"observables": [*seen, *observables(("domain", "a.example"))],
+                                                    "links": True})
     check_equal("verdicts that were not asked for", [bool(one.get("why")) for one in verdicts["verdicts"]],
                 [True] * len(seen) + [False])
     menu = site.cluster.call("pivot.menu", {"observable": seen[0], "unless_withheld": True})
@@ -178,11 +180,10 @@ def a_person_is_told(site: Site) -> None:
 def the_cloud_finds(site: Site, case: str) -> None:
     """Also the control: without omissions, each mark does leave."""
     site.cloud.post("/transcript", {})
-    code, _, said = site.world.muster(site.node, "export", "omit", "subjects,internal")
-    check(code == 0 and "no longer withholds recipients,web-urls." in said, f"a shorter list: {said}")
-    said = site.world.muster(site.node, "export", "omit", "subjects,internal,web-urls")[2]
-    check_equal("about a longer list", said, "")
-    site.node.muster("export", "omit", "nothing")
+    for words, omitted in (("subjects", "subjects,recipients,internal,web-urls"), ("nothing,internal", "internal"),
+                           ("subjects", "subjects,internal"), ("nothing", "nothing")):
+        site.node.muster("export", "omit", words)
+        check_equal(f"after omit {words}", site.cluster.export()["omitted"], omitted)
     site.submit(marked_mail(2), web_request(2))
     wait_delivered(site.cluster)
     check_equal("marks in requests", marks_in(site.transcript()), MARKS)
@@ -232,8 +233,12 @@ def only_threats(site: Site) -> None:
         check_equal("a later threat is sent whole", (one["severity"], len(one["targets"])),
                     ("High", len(message["recipients"])))
 
-    check("ends that limit" in site.node.muster("export", "enable", expect=2), "the question names the limit")
-    check("no longer for threats only" in site.node.muster("export", "enable", "--yes"), "so does the answer")
+    check("that is a threat" in site.node.muster("export", "enable", expect=2), "the question keeps the limit")
+    site.node.muster("export", "enable", "--all", "--only", "threats", "--yes", expect=2)
+    site.node.muster("export", "enable", "--all", "--yes")
+    site.node.muster("export", "disable")
+    check("the appliances handle" in site.node.muster("export", "enable", expect=2), "the question keeps the choice")
+    site.node.muster("export", "enable", "--yes")
     site.submit(record("ESA-1", 16))
     check_equal("not selected in the end", balance_of(wait_delivered(site.cluster))["not_selected"], 5)
     check_equal("fates", [fate(mid) for mid in (2, 10, 11, 14, 16)],
@@ -245,6 +250,30 @@ def test_only_what_is_allowed_leaves(site: Site) -> None:
     a_person_is_told(site)
     the_cloud_finds(site, case)
     only_threats(site)
+
+
+def test_by_default_only_threats_leave_and_the_status_lists_the_rest(site: Site) -> None:
+    def check_sent(wanted: str) -> None:
+        for command in (["status"], ["export", "status"]):
+            shown = site.node.muster(*command)
+            check(re.search(f"^to Cisco XDR +{wanted}$", shown, re.MULTILINE), shown)
+    asked = "lookups on request, the relay's answers"
+    check_sent(f"cases and their notes, automatic lookups, {asked}")
+    site.node.muster("export", "disable")
+    check_sent(asked)
+
+    site.cloud.post("/transcript", {})
+    site.submit(marked_mail(1), web_request(1), {**record("ESA-1", 2), "verdicts": [VIRUS]})
+    site.node.muster("export", "enable", "--yes")
+    after = wait_delivered(site.cluster)
+    check_equal("exported, not selected", (after["delivered"], after["not_selected"]), (1, 2))
+    check_sent(f"threats, hourly reports, cases and their notes, automatic lookups, {asked}")
+    on_screen = observables(("url", REQUEST), ("domain", "a.example"))
+    verdicts = site.cluster.call("pivot.verdicts", {"observables": on_screen})["verdicts"]
+    check_equal("why a row has no verdict", [one.get("why", "") for one in verdicts], ["off", ""])
+    check_equal("marks in requests", marks_in(site.transcript()), [])
+    site.node.muster("pivot", "verdicts", REQUEST)
+    check_equal("what a person has asked for", marks_in(site.transcript()), ["marked-token"])
 
 
 def test_casebooks_of_others_are_only_read(site: Site) -> None:

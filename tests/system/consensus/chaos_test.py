@@ -157,7 +157,7 @@ class Chaos:
 def chaos(module_world: World) -> Chaos:
     cluster = Cluster(module_world, NODES, snapshot_after_mib=1)
     cluster.form(VOTERS)
-    cluster.leader().muster("export", "enable", "--yes")
+    cluster.leader().muster("export", "enable", "--all", "--yes")
     cluster.add_credentials()
     made = Chaos(cluster)
     module_world.final_checks.append(made.check_everything)

@@ -327,7 +327,7 @@ def test_all_kinds_of_logs_while_leaders_change(world: World) -> None:
     cluster = Cluster(world)
     cluster.form()
     cluster.add_credentials()
-    cluster.leader().muster("export", "enable", "--yes")
+    cluster.leader().muster("export", "enable", "--all", "--yes")
     all_at_once(cluster, pathlib.Path(world.directory))
     joined(cluster, cluster.nodes[0])
     requests(cluster, cluster.nodes[0])

@@ -196,7 +196,7 @@ def test_redundant_feeds_and_the_list_of_appliances(world: World) -> None:
     cluster = Cluster(world, export_interval_ms=100)
     cluster.form()
     cluster.add_credentials()
-    cluster.leader().muster("export", "enable", "--yes")
+    cluster.leader().muster("export", "enable", "--all", "--yes")
     site = Site(cluster)
     role(site)
     for form in ("mail_logs", "cef", "access"):

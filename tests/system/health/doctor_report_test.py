@@ -84,7 +84,7 @@ def refuse_export(world: World, cloud: Cloud, reason: str, **fault: str) -> Node
     Feed(node).mail("MX1", [line for mid in range(1, 21) for line in bare_lines(mid)])
     cloud.fault(action="entity_error", external_id_prefix="muster-", count=0, **fault)
     cluster.add_credentials()
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the export shows the cloud's reason", lambda: reason in node.muster("export", "status"))
     return node
 

@@ -85,7 +85,8 @@ def check_pause(cluster: Cluster, gateway: Appliance, node: Node) -> None:
     seen = gateway.state()["requests"]
     cluster.cloud.post("/transcript", {})
     node.call("case.new", {"observables": [{"type": "url", "value": LINK}]})
-    (verdict,) = node.call("pivot.verdicts", {"observables": [{"type": "url", "value": LINK}]})["verdicts"]
+    (verdict,) = node.call("pivot.verdicts", {"observables": [{"type": "url", "value": LINK}],
+                                              "links": True})["verdicts"]
     check("disposition" not in verdict or not verdict["disposition"], f"a verdict was asked for: {verdict}")
     node.stop()
     node.start()

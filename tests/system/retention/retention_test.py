@@ -104,7 +104,7 @@ def test_records_go_by_age_across_a_killed_leader(world: World) -> None:
                  for kind in ("mail", "blocked", "web")}, {"mail": 300, "blocked": 400, "web": 1600})
 
     cluster.add_credentials()
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the export passes over the gaps", lambda: cluster.export()["pending"] == 0, 120)
     check_equal("exported", cluster.export()["delivered"], 2200)
 
@@ -292,7 +292,7 @@ def test_a_mistaken_confirmation_is_noted(world: World) -> None:
     for first, count, hours in [(301, 1, -1), (311, 2, 0), (321, 3, 1)]:
         submit_mail(cluster, first, count, (time.time() - last_s - hours * 3600) / DAY_S)
     cluster.add_credentials()
-    cluster.call("export.enable")
+    cluster.call("export.enable", {"all": True})
     wait_for("the whole hours are reported", lambda: {1, 3} <= set(reports(cluster)))
     check_equal("no report of a part of an hour", sorted(reports(cluster)), [1, 3])
 

@@ -194,6 +194,34 @@ static void test_questions_of_level_4(void **state)
     }
 }
 
+/* A leader of release 0.8.0 would export everything, and replace the omissions. */
+static void test_changes_of_the_export(void **state)
+{
+    const struct row changes[] = {
+        {"no choice", RPC_EXPORT_ENABLE, REFUSED, &(struct rpc_export_enable){0}},
+        {"all", RPC_EXPORT_ENABLE, GOES_ON, &(struct rpc_export_enable){.all = true}},
+        {"another word", RPC_EXPORT_OMIT, REFUSED, &(struct rpc_omit){TEXT("internal")}},
+        {"a longer list", RPC_EXPORT_OMIT, GOES_ON, &(struct rpc_omit){TEXT("subjects,internal")}},
+        {"nothing", RPC_EXPORT_OMIT, GOES_ON, &(struct rpc_omit){TEXT("nothing")}},
+    };
+    const struct command subjects = {.type = COMMAND_EXPORT_OMIT, .body.export_omit.omitted = 1};
+    (void)state;
+    for (uint64_t level = 8; level <= 9; level++) {
+        struct fixture fixture;
+        struct command init = cluster_init_command();
+        init.body.cluster_init.member.level = level;
+        fixture_open(&fixture);
+        CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+        CHECK_U64(fixture_apply(&fixture, subjects), REFUSAL_NONE);
+        for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+            check_row(changes[i].name);
+            CHECK_U64(fate_of(&changes[i], fixture.store, false),
+                      level == 8 ? changes[i].fate : GOES_ON);
+        }
+        fixture_close(&fixture);
+    }
+}
+
 /* A leader of release 0.4.0 would find nothing, or too much. */
 static void test_questions_of_level_5(void **state)
 {
@@ -243,9 +271,11 @@ static void test_entries_are_compressed_from_level_4(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_fates), cmocka_unit_test(test_keys_of_level_3),
-        cmocka_unit_test(test_questions_of_level_4), cmocka_unit_test(test_questions_of_level_5),
-        cmocka_unit_test(test_entries_are_compressed_from_level_4)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates),
+                                       cmocka_unit_test(test_keys_of_level_3),
+                                       cmocka_unit_test(test_questions_of_level_4),
+                                       cmocka_unit_test(test_questions_of_level_5),
+                                       cmocka_unit_test(test_changes_of_the_export),
+                                       cmocka_unit_test(test_entries_are_compressed_from_level_4)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

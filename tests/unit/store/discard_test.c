@@ -99,11 +99,35 @@ static void test_steps_are_bounded(void **state)
     }
 }
 
+/* Each of the last two commands was worked out before the first two were applied. */
+static void test_a_late_command_widens_nothing(void **state)
+{
+    const struct command commands[] = {
+        {.type = COMMAND_EXPORT_SELECT, .body.export_select.only_threats = true},
+        {.type = COMMAND_EXPORT_OMIT, .body.export_omit = {.omitted = 1, .adds = true}},
+        {.type = COMMAND_EXPORT_CONSENT,
+         .body.export_consent = {.consent = CONSENT_GIVEN, .keeps_selection = true}},
+        {.type = COMMAND_EXPORT_OMIT, .body.export_omit = {.omitted = 2, .adds = true}},
+    };
+    struct fixture fixture;
+    struct export_view export;
+    (void)state;
+    begin(&fixture);
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        CHECK_U64(fixture_apply(&fixture, commands[i]), REFUSAL_NONE);
+    }
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &export));
+    CHECK(export.only_threats);
+    CHECK_U64(export.omitted, 3);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_beside_the_export),
         cmocka_unit_test(test_steps_are_bounded),
+        cmocka_unit_test(test_a_late_command_widens_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -105,10 +105,11 @@ test('pivot: the pivot menu of a withheld value says so, and sends it only when 
   await site.call('export.omit', { omitted: 'web-urls' });
   await site.visit({ at: `messages?q=${DOMAIN}` }, async page => {
     await page.locator('tbody tr a').first().click();
-    await page
-      .getByRole('button', { name: /^Pivot menu for http/ })
-      .first()
-      .click();
+    const link = page.getByRole('button', { name: /^Pivot menu for http/ }).first();
+    await link.scrollIntoViewIfNeeded();
+    await page.getByTitle('verdicts are fetched only from the pivot menu').first().waitFor();
+    assert.doesNotMatch(JSON.stringify(site.calls('pivot.verdicts')), /"url"/);
+    await link.click();
     await page.getByText(/withholds this value from Cisco XDR \(web-urls\)/).waitFor();
     assert.equal(await page.getByRole('button', { name: 'Refresh verdict' }).count(), 0);
     assert.ok(site.calls('pivot.menu').every(params => params.unless_withheld));

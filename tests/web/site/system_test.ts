@@ -63,6 +63,7 @@ test('system: the export is allowed for threats unless more is chosen, and omiss
     await page.getByRole('dialog').getByRole('button', { name: 'Allow export' }).press('Enter');
     await page.getByText('Only threats are exported').waitFor();
     await page.getByText('not selected').waitFor();
+    await page.getByText(/^Sent to Cisco XDR: threats, .*cases and their notes/).waitFor();
     assert.deepEqual(methods, ['export.disable', 'export.omit', 'export.select']);
     assert.equal(site.calls('export.omit')[0]?.omitted, 'subjects');
   });

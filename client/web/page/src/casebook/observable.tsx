@@ -45,10 +45,20 @@ function missing(verdict: Partial<Verdict> | undefined): string {
   }
 }
 
-export function VerdictMark({ of, brief, hidden }: { of: Observable; brief?: boolean; hidden?: boolean }) {
+interface MarkProps {
+  of: Observable;
+  brief?: boolean;
+  hidden?: boolean;
+  /* A person has opened its pivot menu, or put it into a case. */
+  chosen?: boolean;
+}
+
+export function VerdictMark({ of, brief, hidden, chosen }: MarkProps) {
   const box = useRef<HTMLSpanElement>(null);
-  const verdict = verdictOf(of).value;
-  useEffect(() => (box.current ? watch(box.current, of) : undefined), [of.type, of.value]);
+  /* A link can hold a token, so being on the screen does not send it. */
+  const asks = chosen || of.type !== 'url';
+  const verdict = verdictOf(of).value ?? (asks || !has('pivot_menu') ? undefined : { why: 'off' });
+  useEffect(() => (box.current && asks ? watch(box.current, of) : undefined), [of.type, of.value]);
   if (!exists('pivot.verdicts')) {
     return null;
   }

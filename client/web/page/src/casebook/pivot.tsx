@@ -118,7 +118,7 @@ function Says({ of }: { of: Observable }) {
   const verdict = verdictOf(of).value;
   return (
     <div class="row wrap">
-      <VerdictMark of={of} />
+      <VerdictMark of={of} chosen />
       {verdict?.disposition && (
         <span class="dim">
           {verdict.sources ? `${t('say', { n: verdict.say ?? 1, of: verdict.sources })}, ` : ''}

@@ -68,7 +68,9 @@ async function flush(): Promise<void> {
   while (queue.length > 0 && calls < CALLS_AT_ONCE) {
     const batch = queue.splice(0, CALL_MAX);
     calls++;
-    void call('pivot.verdicts', { observables: batch.map(entry => entry.observable) })
+    const observables = batch.map(entry => entry.observable);
+    /* VerdictMark watches a link only if a person has chosen it. */
+    void call('pivot.verdicts', { observables, ...(observables.some(one => one.type === 'url') && { links: true }) })
       .then(answer => take(answer.verdicts))
       .catch(() => {
         for (const entry of batch) {

@@ -221,7 +221,7 @@ function Widget() {
           .reverse()
           .map(observable => (
             <li key={observable.value}>
-              <VerdictMark of={observable} brief />
+              <VerdictMark of={observable} brief chosen />
               <span class="val">
                 <Foreign text={observable.value} short />
               </span>

@@ -217,7 +217,7 @@ function ObservableRow({ of, done, creator, ticked, tick }: RowProps) {
         )}
         {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
       </td>
-      <td>{has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}</td>
+      <td>{has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} chosen /> : <span class="dim">–</span>}</td>
       <td class="num" data-label={t('messages')}>
         <Matches of={of} />
       </td>

@@ -14,6 +14,7 @@ import { ago, day, Moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists } from '../wire/session';
 import type { ClusterStatus, Export } from '../wire/types';
+import { isJapanese } from '../words/coded';
 import { outcomeText, registrationWords } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { ExportSettings } from './export_settings';
@@ -159,14 +160,16 @@ function Refused({ onClose }: { onClose: () => void }) {
 
 function ExportBalance({ balance }: { balance: Export }) {
   const [asked, ask] = useState<'pause' | 'refused' | 'settings' | null>(null);
+  const off = balance.enabled === 'no';
+  const selects = Boolean(balance.not_selected || (balance.only && !off));
+  const sent = balance.sends?.split(',').map(name => word('sends', name));
   const sums = [
     [balance.delivered, t('delivered_n')],
     [balance.pending, t('pending_n')],
     [balance.dead_lettered, t('refused_n')],
     [balance.discarded, t('discarded_n')],
-    ...(balance.only || balance.not_selected ? [[balance.not_selected ?? 0, t('not_selected_n')] as const] : []),
+    ...(selects ? [[balance.not_selected ?? 0, t('not_selected_n')] as const] : []),
   ] as const;
-  const off = balance.enabled === 'no';
   const close = () => ask(null);
   return (
     <div class="panel">
@@ -209,6 +212,7 @@ function ExportBalance({ balance }: { balance: Export }) {
             </div>,
           ])}
         </div>
+        {sent && <p>{t('sent_to_cloud', { names: sent.join(isJapanese() ? '、' : ', ') })}</p>}
       </div>
       {asked === 'pause' && <PauseDialog onClose={close} />}
       {asked === 'settings' && <ExportSettings balance={balance} onClose={close} />}

@@ -22,21 +22,27 @@ export function ExportSettings({ balance, onClose }: { balance: Export; onClose:
   const present = off ? 'none' : balance.only ? 'threats' : 'all';
   const [records, setRecords] = useState<string>(off ? 'threats' : present);
   const [omitted, setOmitted] = useState((balance.omitted ?? '').split(','));
+  const unticked = omissions
+    .map(([name]) => name)
+    .filter(name => balance.omitted?.includes(name) && !omitted.includes(name));
   /* To begin with threats needs no second question: the button says so. */
-  const more = [
-    ...(records === 'all' && present !== 'all' ? ['all'] : []),
-    ...omissions.map(([name]) => name).filter(name => balance.omitted?.includes(name) && !omitted.includes(name)),
-  ].map(name => word('restored_value', name));
+  const more = [...(records === 'all' && present !== 'all' ? ['all'] : []), ...unticked].map(name =>
+    word('restored_value', name),
+  );
 
   /* Whatever narrows the export goes first, so that nothing unwanted leaves between two calls. */
   const save = async () => {
     const words = omissions.flatMap(([name]) => (omitted.includes(name) ? [name] : [])).join(',') || 'nothing';
-    const omit = async () => words !== balance.omitted && call('export.omit', { omitted: words });
+    /* The list only grows, unless it begins with "nothing". */
+    const list = unticked.length > 0 && words !== 'nothing' ? `nothing,${words}` : words;
+    const omit = async () => words !== balance.omitted && call('export.omit', { omitted: list });
     const select = async () => {
       if (records === 'threats') {
         await call('export.select', { only: 'threats' });
+      } else if (records === 'all') {
+        await call('export.enable', { all: true });
       } else {
-        await call(records === 'all' ? 'export.enable' : 'export.disable', {});
+        await call('export.disable', {});
       }
     };
     const widens = off || records === 'all';

@@ -58,8 +58,8 @@ interface TopProps extends Report {
   ratesOf?: string;
 }
 
-/* These lists ask the cloud for verdicts by themselves. Whom the site writes to is looked up only in the pivot menu. */
-const judged: Key[] = ['sender_domain', 'from_domain', 'parent_domain', 'domain', 'ip', 'url', 'sha256'];
+/* These lists ask the cloud for verdicts by themselves. Links and recipients are looked up only in the pivot menu. */
+const judged: Key[] = ['sender_domain', 'from_domain', 'parent_domain', 'domain', 'ip', 'sha256'];
 
 /* muster's own words are translated, and an appliance has a name. */
 function textOf(kind: Key, { value, label }: TopValue, view: View): string {
