@@ -162,7 +162,7 @@ static int run_list(struct cli *cli)
     struct rpc_access_query query = {.actor = cli_value(cli, "--actor"),
                                      .action = cli_value(cli, "--action"),
                                      .text = cli_argument(cli, 0)};
-    const bool wants_all = slice_equal(cli_value(cli, "--limit"), slice_of("all"));
+    const bool wants_all = cmd_wants_all(cli);
     uint64_t limit = RPC_LIST_MAX;
     if (!cli_number(cli, "--before", 0, &query.before) ||
         (!wants_all && !cli_number(cli, "--limit", LIMIT_DEFAULT, &limit)) ||
@@ -190,7 +190,7 @@ const struct cli_command access_commands[] = {
                        "Only sign-in, refused, search, open, report, download, relay or review"),
             CLI_OPTION_SINCE, CLI_OPTION_UNTIL,
             CLI_OPTION("--limit", "COUNT",
-                       "Maximum number of rows (default 100); with -o csv also: all"),
+                       "Maximum number of rows (default 100; all in a CSV file)"),
             CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one")),
         .run = run_list,
     },

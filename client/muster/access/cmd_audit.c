@@ -136,7 +136,7 @@ static int run_audit_list(struct cli *cli)
         .action = cli_value(cli, "--action"),
         .newest_first = cli_has(cli, "--before") || (!cli->json && !cli_has(cli, "--after")),
     };
-    const bool wants_all = slice_equal(cli_value(cli, "--limit"), slice_of("all"));
+    const bool wants_all = cmd_wants_all(cli);
     if (!cli_number(cli, "--after", 0, &query.after) ||
         !cli_number(cli, "--before", 0, &query.before) ||
         (!wants_all && !cli_number(cli, "--limit", AUDIT_LIMIT_DEFAULT, &query.limit)) ||
@@ -181,7 +181,7 @@ const struct cli_command audit_commands[] = {
         .options = CLI_OPTIONS(
             CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
             CLI_OPTION("--limit", "COUNT",
-                       "Maximum number of rows (default 100); with -o csv also: all"),
+                       "Maximum number of rows (default 100; all in a CSV file)"),
             CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"), CLI_OPTION_SINCE,
             CLI_OPTION_UNTIL,
             CLI_OPTION("--actor", "TEXT",

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "cli_output.h"
+#include "protocol/csv.h"
 #include "protocol/note_list.h"
 
 static void append_time(const void *context, uint64_t at_ms, struct buffer *out)
@@ -44,9 +45,20 @@ void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness)
     }
 }
 
+void cli_notes_more(struct cli *cli, const char *advice)
+{
+    cli->lacks_rows = true;
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "%s\n", advice);
+}
+
 int cli_notes_end(struct cli *cli, int exit_code)
 {
     struct rpc_note *notes = cli->notes.items;
+    bool is_incomplete = cli->lacks_rows;
+    if (cli->csv && cli->lacks_rows) {
+        (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
+    }
     for (size_t i = 0; i < cli->notes.count; i++) {
         if (!notes[i].incomplete) {
             continue;
@@ -57,6 +69,13 @@ int cli_notes_end(struct cli *cli, int exit_code)
         }
         buffer_release(&row);
         say(cli, &notes[i]);
+        is_incomplete = true;
     }
-    return exit_code == 0 && cli->lacks_archive ? CLI_EXIT_UNREACHABLE : exit_code;
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (cli->lacks_archive) {
+        return CLI_EXIT_UNREACHABLE;
+    }
+    return cli->csv && is_incomplete ? CLI_EXIT_WARNING : 0;
 }

@@ -145,3 +145,30 @@ struct status cmd_read_ca(const char *path, char *room, size_t room_size, struct
                ? OK
                : fail(STATUS_INVALID, "%s must have certificates as PEM, and no key", path);
 }
+
+bool cmd_wants_all(const struct cli *cli)
+{
+    return cli_has(cli, "--limit") ? slice_equal(cli_value(cli, "--limit"), slice_of("all"))
+                                   : cli->csv;
+}
+
+bool cmd_read_page_size(const struct cli *cli, uint64_t *out)
+{
+    *out = RPC_LIST_MAX;
+    return (cli->csv && cmd_wants_all(cli)) || cli_number(cli, "--limit", 0, out);
+}
+
+void cmd_append_rows(struct cli *cli, struct codec_list *rows, struct codec_list page,
+                     size_t row_size)
+{
+    for (size_t i = 0; i < page.count; i++) {
+        /* The room doubles whenever the count is a power of two. */
+        if ((rows->count & (rows->count - 1)) == 0) {
+            void *room = arena_alloc(&cli->arena, 2 * rows->count + 1, row_size);
+            rows->items =
+                rows->count > 0 ? memcpy(room, rows->items, rows->count * row_size) : room;
+        }
+        memcpy((char *)rows->items + rows->count++ * row_size,
+               (const char *)page.items + i * row_size, row_size);
+    }
+}

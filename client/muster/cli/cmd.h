@@ -85,6 +85,17 @@ typedef int cmd_show(struct cli *cli, const void *result, bool compact);
  * same screen on a terminal, as lines elsewhere. `result` has the size of the method's result. */
 int cmd_read(struct cli *cli, enum rpc_method method, void *result, cmd_show *words);
 
+/* Whether every row is wanted: with `--limit all`, and in a CSV file that has no --limit. */
+bool cmd_wants_all(const struct cli *cli);
+
+/* Read --limit into `*out`: 0 if it is not given, or the largest page if a CSV file gets every row. False after a
+ * complaint about the usage. */
+bool cmd_read_page_size(const struct cli *cli, uint64_t *out);
+
+/* Append a page's rows of `row_size` bytes to `rows`, which begins empty and grows only here. */
+void cmd_append_rows(struct cli *cli, struct codec_list *rows, struct codec_list page,
+                     size_t row_size);
+
 /* Progress of something long, on stderr: over the same line on a terminal, otherwise as a line,
  * if it is another text than the last time. `last` has room for CMD_PROGRESS_SIZE. */
 #define CMD_PROGRESS_SIZE 200

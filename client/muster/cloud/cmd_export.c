@@ -131,6 +131,25 @@ static int run_export_discard_pending(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_DISCARD_PENDING, &empty, NULL);
 }
 
+/* One page, or all as one. Only an empty page shows the end. */
+static int read_dead_letters(struct cli *cli, struct rpc_page page, struct rpc_dead_letters *out)
+{
+    struct codec_list all = {0};
+    for (;;) {
+        *out = (struct rpc_dead_letters){0};
+        const int exit_code = cli_call(cli, RPC_EXPORT_DEAD_LETTERS, &page, out);
+        if (exit_code != 0 || !cmd_wants_all(cli)) {
+            return exit_code;
+        }
+        if (out->dead_letters.count == 0) {
+            out->dead_letters = all;
+            return 0;
+        }
+        cmd_append_rows(cli, &all, out->dead_letters, sizeof(struct rpc_dead_letter));
+        page.after = ((const struct rpc_dead_letter *)all.items)[all.count - 1].sequence;
+    }
+}
+
 static int run_dead_letters_list(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -140,11 +159,10 @@ static int run_dead_letters_list(struct cli *cli)
     };
     struct rpc_page page = {0};
     struct rpc_dead_letters letters = {0};
-    if (!cli_number(cli, "--after", 0, &page.after) ||
-        !cli_number(cli, "--limit", 0, &page.limit)) {
+    if (!cli_number(cli, "--after", 0, &page.after) || !cmd_read_page_size(cli, &page.limit)) {
         return CLI_EXIT_USAGE;
     }
-    int exit_code = cli_call(cli, RPC_EXPORT_DEAD_LETTERS, &page, &letters);
+    int exit_code = read_dead_letters(cli, page, &letters);
     if (exit_code != 0 || output_json(cli, &rpc_dead_letters_codec, &letters, &exit_code)) {
         return exit_code;
     }
@@ -247,7 +265,8 @@ const struct cli_command export_commands[] = {
         .example = "muster export dead-letters list --limit 10",
         .options =
             CLI_OPTIONS(CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
-                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+                        CLI_OPTION("--limit", "COUNT",
+                                   "Maximum number of rows (default 100; all in a CSV file)")),
         .run = run_dead_letters_list,
     },
     {

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "catalogue/remedies.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
@@ -190,7 +191,7 @@ static int run_dictionary_show(struct cli *cli)
         exit_code = list_terms(cli, terms.terms);
     }
     if (terms.more) {
-        (void)fprintf(stderr, "There are more terms: see the gateway's own pages.\n");
+        cli_notes_more(cli, "There are more terms: see the gateway's own pages.");
     }
     return remedy_call_explain_faults(cli, &terms.faults, exit_code);
 }

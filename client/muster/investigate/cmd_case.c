@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cli_pasted.h"
 #include "cli/cli_search.h"
@@ -319,6 +320,25 @@ static int fetch_case(struct cli *cli, struct slice id, struct rpc_case *out)
 
 /* ---- Commands ---- */
 
+/* One page, or all as one. */
+static int read_cases(struct cli *cli, struct rpc_case_query query, struct rpc_cases *out)
+{
+    struct codec_list all = {0};
+    for (;;) {
+        *out = (struct rpc_cases){0};
+        const int exit_code = cli_call(cli, RPC_CASE_LIST, &query, out);
+        if (exit_code != 0 || !cmd_wants_all(cli)) {
+            return exit_code;
+        }
+        cmd_append_rows(cli, &all, out->cases, sizeof(struct rpc_case_brief));
+        if (!out->more || out->cases.count == 0) {
+            out->cases = all;
+            return 0;
+        }
+        query.after = ((const struct rpc_case_brief *)all.items)[all.count - 1].id;
+    }
+}
+
 static int run_case_list(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -330,10 +350,10 @@ static int run_case_list(struct cli *cli)
     struct rpc_case_query query = {.text = cli_argument(cli, 0),
                                    .after = cli_value(cli, "--after")};
     struct rpc_cases cases = {0};
-    if (!cli_number(cli, "--limit", 0, &query.limit)) {
+    if (!cmd_read_page_size(cli, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
-    int exit_code = cli_call(cli, RPC_CASE_LIST, &query, &cases);
+    int exit_code = read_cases(cli, query, &cases);
     if (exit_code != 0 || output_json(cli, &rpc_cases_codec, &cases, &exit_code)) {
         return exit_code;
     }
@@ -609,7 +629,7 @@ static int run_case_find(struct cli *cli)
     exit_code = output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
                             sizeof columns / sizeof *columns, "Cisco XDR has no such casebook.");
     if (found.more) {
-        (void)fprintf(stderr, "More casebooks match. Give a longer text to find them.\n");
+        cli_notes_more(cli, "More casebooks match. Give a longer text to find them.");
     }
     return exit_code;
 }
@@ -640,7 +660,8 @@ const struct cli_command casebook_commands[] = {
         .example = "muster case list evil.example",
         .options =
             CLI_OPTIONS(CLI_OPTION("--after", "CASE", "Next page: cases after this one"),
-                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+                        CLI_OPTION("--limit", "COUNT",
+                                   "Maximum number of rows (default 100; all in a CSV file)")),
         .run = run_case_list,
     },
     {

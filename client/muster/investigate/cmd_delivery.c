@@ -93,7 +93,7 @@ static int run_delivery_search(struct cli *cli)
                                           : "No matching messages.");
     }
     if (found.more) {
-        (void)fputs("There are older messages: narrow the search with --until.\n", stderr);
+        cli_notes_more(cli, "There are older messages: narrow the search with --until.");
     }
     return exit_code;
 }

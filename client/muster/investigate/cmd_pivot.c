@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cli_pasted.h"
 #include "cli/cmd.h"
@@ -142,7 +143,7 @@ static int run_pivot_find(struct cli *cli)
                                 "No IP address, domain, URL or SHA-256 was found.");
     }
     if (found.more) {
-        (void)fprintf(stderr, "The text has more observables than these: split it into parts.\n");
+        cli_notes_more(cli, "The text has more observables than these: split it into parts.");
     }
     return exit_code;
 }
@@ -501,6 +502,26 @@ static int show_one_action(struct cli *cli)
                : cli_explain_status(cli, fail(STATUS_NOT_FOUND, "there is no such action"));
 }
 
+/* One page, or all as one. */
+static int read_actions(struct cli *cli, struct rpc_page query, struct rpc_pivot_answers *out)
+{
+    struct codec_list all = {0};
+    for (;;) {
+        *out = (struct rpc_pivot_answers){0};
+        const int exit_code = cli_call(cli, RPC_PIVOT_ACTIONS, &query, out);
+        if (exit_code != 0 || !cmd_wants_all(cli)) {
+            return exit_code;
+        }
+        cmd_append_rows(cli, &all, out->actions, sizeof(struct rpc_pivot_answer));
+        if (!out->more || out->actions.count == 0) {
+            out->actions = all;
+            return 0;
+        }
+        const struct slice id = ((const struct rpc_pivot_answer *)all.items)[all.count - 1].id;
+        query.after = strtoull(output_safe(&cli->arena, id), NULL, 10);
+    }
+}
+
 static int run_pivot_actions(struct cli *cli)
 {
     struct rpc_page page = {0};
@@ -508,11 +529,10 @@ static int run_pivot_actions(struct cli *cli)
     if (cli->argument_count > 0) {
         return show_one_action(cli);
     }
-    if (!cli_number(cli, "--after", 0, &page.after) ||
-        !cli_number(cli, "--limit", 0, &page.limit)) {
+    if (!cli_number(cli, "--after", 0, &page.after) || !cmd_read_page_size(cli, &page.limit)) {
         return CLI_EXIT_USAGE;
     }
-    int exit_code = cli_call(cli, RPC_PIVOT_ACTIONS, &page, &answers);
+    int exit_code = read_actions(cli, page, &answers);
     if (exit_code != 0 || output_json(cli, &rpc_pivot_answers_codec, &answers, &exit_code)) {
         return exit_code;
     }
@@ -580,7 +600,8 @@ const struct cli_command pivot_commands[] = {
         .example = "muster pivot actions --limit 10",
         .options =
             CLI_OPTIONS(CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
-                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 50)")),
+                        CLI_OPTION("--limit", "COUNT",
+                                   "Maximum number of rows (default 50; all in a CSV file)")),
         .run = run_pivot_actions,
     },
     {0},

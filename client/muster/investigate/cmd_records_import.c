@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "import_expiry.h"
@@ -74,8 +75,7 @@ static int run_imports(struct cli *cli)
         cli, &rpc_import_codec, &found.imports, columns, sizeof columns / sizeof columns[0],
         "No import is recorded. For what a service has read, see `muster records undo --help`.");
     if (found.more) {
-        (void)fflush(stdout);
-        (void)fputs("older imports: --until TIME\n", stderr);
+        cli_notes_more(cli, "older imports: --until TIME");
     }
     return exit_code;
 }

@@ -389,7 +389,19 @@ static bool names_web_class(struct slice key, struct slice value)
     return slice_is(key, "class") && slice_begins(value, RECORD_DIRECTION_WEB);
 }
 
-/* Every row, in the memory of one page. The columns must be chosen before the rows are known. */
+/* Whether the search, which begins with this page, finds only web requests. */
+static bool finds_only_requests(struct cli *cli, struct rpc_search search,
+                                const struct rpc_records *first)
+{
+    struct rpc_count found = {0};
+    struct connection_error error;
+    search.before_sequence = search.before_time_ms = 0;
+    return are_requests(&first->records) &&
+           (!first->more || (!failed(cli_try(cli, RPC_REPORT_COUNT, &search, &found, &error)) &&
+                             found.requests == found.count));
+}
+
+/* Every row, in the memory of one page. With `--limit all`, only the search's words choose the columns. */
 static int print_all(struct cli *cli, struct rpc_search *search)
 {
     const struct rpc_search_key *also = search->also.items;
@@ -406,6 +418,8 @@ static int print_all(struct cli *cli, struct rpc_search *search)
         search->limit = RPC_LIST_MAX;
         exit_code = find_records(cli, search, &page);
         if (exit_code == 0) {
+            is_web = is_web || (!continues && !cli_has(cli, "--limit") &&
+                                finds_only_requests(cli, *search, &page));
             exit_code = (is_web ? list_requests : list_messages)(cli, &page, continues);
             continues = true;
         }
@@ -562,7 +576,7 @@ static int run_records_search(struct cli *cli)
 {
     struct rpc_search search;
     struct rpc_records records = {0};
-    const bool wants_all = slice_equal(cli_value(cli, "--limit"), slice_of("all"));
+    const bool wants_all = cmd_wants_all(cli);
     if (!record_search_read(cli, &search) ||
         !cli_number(cli, "--before", 0, &search.before_sequence) ||
         (!wants_all && !cli_number(cli, "--limit", SEARCH_ROWS_DEFAULT, &search.limit))) {
@@ -599,7 +613,7 @@ const struct cli_command records_commands[] = {
             CLI_OPTIONS(CLI_SEARCH_OPTIONS,
                         CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"),
                         CLI_OPTION("--limit", "COUNT",
-                                   "Maximum number of rows (default 100); as CSV also `all`")),
+                                   "Maximum number of rows (default 100; all in a CSV file)")),
         .run = run_records_search,
     },
     {0},

@@ -10,6 +10,7 @@
 #include "appliance_label.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
@@ -486,7 +487,7 @@ static int show_stories(struct cli *cli, const struct rpc_message *asked,
         exit_code = show_story(cli, asked, &rows[first], end - first, records->export_unused);
     }
     if (records->more) {
-        (void)fprintf(stderr, "Not all related messages are shown.\n");
+        cli_notes_more(cli, "Not all related messages are shown.");
     }
     return exit_code;
 }

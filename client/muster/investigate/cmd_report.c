@@ -499,7 +499,7 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     memmove(cli->arguments, cli->arguments + 1, cli->argument_count * sizeof *cli->arguments);
     cli->arguments[cli->argument_count] = NULL;
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms) ||
-        !cli_number(cli, "--limit", 0, &query.limit)) {
+        !cli_number(cli, "--limit", cli->csv ? RPC_TOP_MAX : 0, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit > RPC_TOP_MAX) {
@@ -555,7 +555,8 @@ static int run_report_web(struct cli *cli)
 }
 
 #define TOP_OPTIONS                                                                                \
-    CLI_SEARCH_OPTIONS, CLI_OPTION("--limit", "COUNT", "Number of rows (default 10, at most 100)")
+    CLI_SEARCH_OPTIONS, CLI_OPTION("--limit", "COUNT",                                             \
+                                   "Number of rows (default 10; at most 100, as in a CSV file)")
 
 const struct cli_command report_commands[] = {
     {

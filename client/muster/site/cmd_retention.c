@@ -437,6 +437,25 @@ static int run_confirm(struct cli *cli)
     return exit_code;
 }
 
+/* One page, or all as one. */
+static int read_log(struct cli *cli, struct rpc_deletion_query query, struct rpc_deletion_log *out)
+{
+    struct codec_list all = {0};
+    for (;;) {
+        *out = (struct rpc_deletion_log){0};
+        const int exit_code = cli_call(cli, RPC_RETENTION_LOG, &query, out);
+        if (exit_code != 0 || !cmd_wants_all(cli)) {
+            return exit_code;
+        }
+        cmd_append_rows(cli, &all, out->lines, sizeof(struct rpc_deletion_line));
+        if (out->next == 0) {
+            out->lines = all;
+            return 0;
+        }
+        query.before = out->next;
+    }
+}
+
 static int run_log(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -453,14 +472,13 @@ static int run_log(struct cli *cli)
     };
     struct rpc_deletion_query query = {0};
     struct rpc_deletion_log log = {0};
-    if (!cli_number(cli, "--before", 0, &query.before) ||
-        !cli_number(cli, "--limit", 0, &query.limit)) {
+    if (!cli_number(cli, "--before", 0, &query.before) || !cmd_read_page_size(cli, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit > RPC_DELETION_LINES_MAX) {
         return cli_usage(cli, "--limit is at most %d", RPC_DELETION_LINES_MAX);
     }
-    int exit_code = cli_call(cli, RPC_RETENTION_LOG, &query, &log);
+    int exit_code = read_log(cli, query, &log);
     if (exit_code != 0 || output_json(cli, &rpc_deletion_log_codec, &log, &exit_code)) {
         return exit_code;
     }
@@ -503,7 +521,8 @@ const struct cli_command retention_commands[] = {
         .example = "muster retention log --limit 10",
         .options =
             CLI_OPTIONS(CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"),
-                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+                        CLI_OPTION("--limit", "COUNT",
+                                   "Maximum number of rows (default 100; all in a CSV file)")),
         .run = run_log,
     },
     {0},

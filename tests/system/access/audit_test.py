@@ -169,7 +169,7 @@ def test_the_whole_logs_are_exported(world: World) -> None:
         node.call("records.search", {"key": "sender", "value": f"s{number}@example.org"})
 
     def exported(log: str) -> list[dict[str, str]]:
-        text = node.muster(log, "list", "--limit", "all", "-o", "csv")
+        text = node.muster(log, "list", "-o", "csv")
         return list(csv.DictReader(text.removeprefix("\ufeff").splitlines()))
 
     check_equal("the audit log", [int(row["SEQUENCE"]) for row in exported("audit")],

@@ -180,7 +180,7 @@ def test_searches_list_the_newest_first(filled: Filled) -> None:
                                             "before_sequence": found[-1]["sequence"] if found else 10**9})
         found += page["records"]
     check_equal("by pages", [row["record"]["mid"] for row in found], expected)
-    text = node.muster("records", "search", "class", "mail", "--limit", "all", "-o", "csv")
+    text = node.muster("records", "search", "class", "mail", "-o", "csv")
     check_equal("as CSV", [(int(row["MID"]), row["VERDICTS"]) for row in csv.DictReader(text.splitlines())],
                 [(row["record"]["mid"], " | ".join(row["record"].get("verdicts", []))) for row in found])
 

@@ -195,6 +195,44 @@ def stored(sequence, mid=1, **record):
                        "disposition": "delivered", **record}}
 
 
+def test_a_csv_file_has_all_rows_or_fails(c: Checker) -> None:
+    def rows(command: str, method: str, pages: list[dict], code: int = 0) -> list[list[str]]:
+        text = c.run(command, [*command.split(), "-o", "csv"], code=code,
+                     answers={method: tuple({**page, "freshness": FRESH} for page in pages)}).stdout
+        return list(csv.reader(io.StringIO(text.lstrip("\ufeff"))))
+
+    def case(number: int) -> dict:
+        return {"id": str(number), "title": "t", "count": 0, "changed_ms": 1}
+
+    def action(number: int) -> dict:
+        return {"id": str(number), "at_ms": 1, **dict.fromkeys("state by module action type value reason".split(), "x")}
+
+    def letter(number: int) -> dict:
+        return {"sequence": number, "serial": "S", "id": "1", "reason": "r", "at_ms": 1}
+
+    def deletion(number: int) -> dict:
+        return {"number": number, "kind": "web", "reason": "age",
+                **dict.fromkeys("began_ms ended_ms messages records unexported oldest_ms newest_ms".split(), 1)}
+
+    for command, method, field, row, cursor in (
+            ("records search", "records.search", "records", stored, "before_sequence"),
+            ("case list", "case.list", "cases", case, "after"),
+            ("pivot actions", "pivot.actions", "actions", action, "after"),
+            ("export dead-letters list", "export.dead_letters", "dead_letters", letter, "after"),
+            ("retention log", "retention.log", "lines", deletion, "before")):
+        pages = [{field: [row(number) for number in numbers], "more": last != 0, "next": last}
+                 for numbers, last in ((range(150, 50, -1), 51), (range(50, 0, -1), 0), ([], 0))]
+        check_equal(command, [one[0] for one in rows(command, method, pages)[1:]], list(map(str, range(150, 0, -1))))
+        second = [asked for name, asked in c.node.seen if name == method][1]
+        check_equal(f"{command} goes on", str(second[cursor]), "51")
+
+    request = stored(8, mid=0, icid=5, direction="web")
+    titles = rows("records search", "records.search", [{"records": [request], "more": False}])[0]
+    check("URL" in titles and "SUBJECT" not in titles, f"requests have their own columns: {titles}")
+    last = rows("records imports", "records.imports", [{"imports": [], "more": True}], code=7)[-1]
+    check_equal("a list that cannot be continued", last, ["ERROR: this file is incomplete"])
+
+
 def test_records_are_searched_and_shown(c: Checker) -> None:
     """What is asked for, page after page; tables, files for spreadsheets, and one message whole."""
     def found(*rows, next=0):
@@ -339,7 +377,7 @@ def test_notes_of_older_and_newer_nodes(c: Checker) -> None:
     check_equal("one list", [(note["code"], note["incomplete"]) for note in json.loads(text)["freshness"]["notes"]],
                 [("records_reindexing", False), ("archive_missing", True)])
     later = {"code": "of_a_later_release", "text": 'a "new" gap\nWait.', "incomplete": True}
-    c.run("an unknown code", ["report", "top", "ip", "-o", "csv"], err=['incomplete: a "new" gap. Wait.'],
+    c.run("an unknown code", ["report", "top", "ip", "-o", "csv"], code=7, err=['incomplete: a "new" gap. Wait.'],
           out=['is incomplete: a ""new"" gap. Wait."'],
           answers={"report.top": {"values": [], "exact": True, "freshness": {**FRESH, "notes": [later]}}})
 
