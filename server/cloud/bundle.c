@@ -117,8 +117,11 @@ static struct status add_record(struct bundle *bundle, struct slice cluster_id,
     sighting_external_id(&key, external_id);
     memcpy(entity->digest, external_id + strlen(external_id) - SIGHTING_DIGEST_DIGITS,
            SIGHTING_DIGEST_DIGITS);
-    bool is_selected;
-    struct status status = write_selected(bundle, &key, record->body, &is_selected);
+    bool is_selected = false;
+    entity->is_discarded = record->fate == RECORD_DISCARDED;
+    struct status status = entity->is_discarded
+                               ? fail(STATUS_INVALID, "its message was discarded")
+                               : write_selected(bundle, &key, record->body, &is_selected);
     if (failed(status) && status.code != STATUS_INVALID) {
         return status;
     }
@@ -476,6 +479,7 @@ void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct cod
                 .sequence = entity->sequence,
                 .reason = shown.text,
                 .reason_coded = shown,
+                .is_discarded = entity->is_discarded,
             };
         }
     }

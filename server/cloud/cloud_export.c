@@ -261,7 +261,11 @@ static struct status load_records(struct cloud *cloud, struct arena *arena, uint
     bundle->options = (struct sighting_options){.omitted = export.omitted,
                                                 .page_url = slice_of(cloud->context.page_url)};
     bundle->only_threats = export.only_threats;
-    if (export.only_threats && cloud->context.ops->complete_threats != NULL) {
+    if (export.discarded > 0 && cluster.level >= EXPORT_KEEPING_LEVEL &&
+        cloud->context.ops->mark_discarded != NULL) {
+        status = cloud->context.ops->mark_discarded(cloud->context.store, &records);
+    }
+    if (!failed(status) && export.only_threats && cloud->context.ops->complete_threats != NULL) {
         status = cloud->context.ops->complete_threats(cloud->context.store, arena, &records);
     }
     return failed(status) ? status : bundle_fill(bundle, cluster.cluster_id, sequence, &records);

@@ -34,12 +34,6 @@ struct status handle_export_status(struct call *call, const struct rpc_empty *in
     return call_reply(call, &view);
 }
 
-static bool is_at_keeping_level(struct call *call)
-{
-    uint64_t level;
-    return !failed(store_level(call->daemon->store, &level)) && level >= EXPORT_KEEPING_LEVEL;
-}
-
 static struct status enable_threats(struct call *call)
 {
     struct command command = {.type = COMMAND_EXPORT_SELECT,
@@ -60,8 +54,7 @@ struct status handle_export_enable(struct call *call, const struct rpc_export_en
     }
     struct command command = {
         .type = COMMAND_EXPORT_CONSENT,
-        .body.export_consent = {.consent = CONSENT_GIVEN,
-                                .keeps_selection = !in->all && is_at_keeping_level(call)},
+        .body.export_consent = {.consent = CONSENT_GIVEN, .keeps_selection = !in->all},
     };
     return call_change(call, &command,
                        "enabled for all records%s; `muster export status` shows the progress",
@@ -128,7 +121,7 @@ struct status handle_export_omit(struct call *call, const struct rpc_omit *in)
     omitted |= adds ? export.omitted : 0;
     struct command command = {
         .type = COMMAND_EXPORT_OMIT,
-        .body.export_omit = {.omitted = omitted, .adds = adds && is_at_keeping_level(call)},
+        .body.export_omit = {.omitted = omitted, .adds = adds},
     };
     return call_change(call, &command,
                        "withholding %s from now on; data already sent stays in Cisco XDR",

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "merge/discarded_messages.h"
 #include "merge/scanned_threats.h"
 #include "store/command.h"
 
@@ -39,6 +40,7 @@ const struct cloud_ops life_cloud_ops = {
     .flush = cloud_flush,
     .now_ms = cloud_now_ms,
     .complete_threats = scanned_threats_complete,
+    .mark_discarded = discarded_messages_mark,
     .ask_connector = life_ask_connector,
     .cancel_connector = life_cancel_connector,
 };

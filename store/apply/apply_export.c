@@ -36,6 +36,7 @@ static const struct codec_field export_reject_fields[] = {
     CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODED_FIELD(struct export_reject, 3, reason_coded),
+    CODEC_SINCE(struct export_reject, 4, is_discarded, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
 };
 static const struct codec export_reject_codec =
     CODEC(struct export_reject, "export_reject", export_reject_fields);
@@ -94,9 +95,26 @@ static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *r
             .at_ms = apply->stamp->at_ms,
         };
         uint64_t key;
-        if (!inventory_is_expired(&inventory, reject[i].sequence)) {
+        if (!reject[i].is_discarded && !inventory_is_expired(&inventory, reject[i].sequence)) {
             row_put(apply->txn, TABLE_DEAD_LETTER, u64_key(reject[i].sequence, &key),
                     &dead_letter_row_codec, &row);
+            count++;
+        }
+    }
+    return count;
+}
+
+/* Returns how many of the records are still there. */
+static uint64_t flag_discarded(struct txn *txn, const struct codec_list *rejects)
+{
+    const struct export_reject *reject = rejects->items;
+    struct inventory_reader inventory = {.txn = txn};
+    uint64_t count = 0;
+    for (size_t i = 0; i < rejects->count; i++) {
+        struct record_row row;
+        if (reject[i].is_discarded && !inventory_is_expired(&inventory, reject[i].sequence) &&
+            record_row_get(txn, reject[i].sequence, &row)) {
+            record_set_flags(txn, reject[i].sequence, row.flags | RECORD_FLAG_DISCARDED);
             count++;
         }
     }
@@ -121,10 +139,12 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     }
     /* Records that were deleted for space while their bundle was in flight count as discarded already. */
     const uint64_t rejected = put_dead_letters(apply, &advance->rejects);
-    const uint64_t settled = outbox_move_mark(apply->txn, advance->to) - rejected;
+    const uint64_t discarded = flag_discarded(apply->txn, &advance->rejects);
+    const uint64_t settled = outbox_move_mark(apply->txn, advance->to) - rejected - discarded;
     const uint64_t not_selected = advance->not_selected < settled ? advance->not_selected : settled;
     note_selection(apply->txn, advance, not_selected);
     export->dead_lettered += rejected;
+    export->discarded += discarded;
     export->delivered += settled - not_selected;
     if (not_selected < settled + rejected) {
         export->delivered_at_ms = apply->stamp->at_ms;

@@ -302,7 +302,8 @@ def switch_export(site: Site, _chance: random.Random) -> str:
     word = "disable" if state.is_export_enabled else "enable"
     state.is_export_enabled = not state.is_export_enabled
     site.model.allow()
-    site.muster("export", word, *["--all", "--yes"] * state.is_export_enabled)
+    options = ["--all", "--yes"] if site.is_upgraded else ["--yes"]  # Earlier releases export all without being told.
+    site.muster("export", word, *options * state.is_export_enabled)
     return word
 
 

@@ -81,6 +81,30 @@ def test_a_full_queue_is_discarded(world: World) -> None:
     failing_export(cluster)
 
 
+def test_a_discarded_message_is_not_sent_when_it_changes(world: World) -> None:
+    def part(mid: int, subject: str, after_ms: int, **more: object) -> dict[str, object]:
+        return {"serial": "S", "mid": mid, "revision": AT_MS + after_ms, "start_ms": AT_MS, "last_ms": AT_MS + after_ms,
+                "started": True, "complete": True, "disposition": "delivered", "sender": "eve@evil.example",
+                "subject": subject, **more}
+    cluster = Cluster(world, 1)
+    cluster.form()
+    cluster.add_credentials()
+    cluster.call("records.submit", {"records": [part(1, "Old secret", 0), part(2, "Old secret", 0)]})
+    cluster.nodes[0].muster(*DISCARD, "--yes")
+    cluster.cloud.post("/transcript", {})
+    cluster.call("export.enable")
+    virus, week_ms = ["antivirus positive 'EICAR'"], 7 * 86_400_000
+    cluster.call("records.submit", {"records": [
+        part(1, "Old secret", 1000, verdicts=virus),
+        part(2, "Reused MID", week_ms, start_ms=AT_MS + week_ms, verdicts=virus)]})
+    wait_for("nothing is pending", lambda: balance(cluster)[1] == 0, 60)
+    check_equal("exported, pending, discarded", balance(cluster), [1, 0, 3])
+    sent = cluster.cloud.json("/transcript")["transcript"]
+    check_equal("in the cloud", ["Old secret" in sent, "Reused MID" in sent], [False, True])
+    check_equal("its state", cluster.call("records.search", {"key": "mid", "value": "1"})["records"][0]["fate"],
+                "discarded")
+
+
 def test_without_an_export_the_queue_is_never_full(world: World) -> None:
     """Nothing is refused and the oldest records go. Those that are left can be exported later."""
     cluster = Cluster(world, 1, outbox_max=1000, records_max=1000)
