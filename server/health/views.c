@@ -262,6 +262,19 @@ static bool may_have_scope(const struct credential_view *client, const char *sco
     return !client->verified || scopes_cover(client->scopes, slice_of(scope));
 }
 
+static bool may_save_cases(const struct credential_view *client)
+{
+    return may_have_scope(client, "casebook:write") ||
+           may_have_scope(client, "private-intel/casebook:write");
+}
+
+static bool has_relay(const struct registration_view *registration)
+{
+    return registration_method(registration->through)->is_module &&
+           (registration->state == REGISTRATION_REGISTERING ||
+            registration->state == REGISTRATION_REGISTERED);
+}
+
 /* A pause only delays what is sent, so it takes nothing off the list. */
 static struct status list_sent(struct daemon *daemon, struct arena *arena,
                                const struct export_view *export, struct slice *out)
@@ -285,26 +298,21 @@ static struct status list_sent(struct daemon *daemon, struct arena *arena,
     } rows[] = {
         {exports, export->only_threats ? "threats" : "records"},
         {exports && daemon->config.export_reports_s != 0, "reports"},
-        {acts_unasked && (may_have_scope(&client, "casebook:write") ||
-                          may_have_scope(&client, "private-intel/casebook:write")),
-         "cases"},
+        {acts_unasked && may_save_cases(&client), "cases"},
         {acts_unasked && strcmp(daemon->config.verdicts, "screen") == 0 &&
              may_have_scope(&client, "enrich/observables/deliberate:read"),
          "verdicts"},
         {has_client, "lookups"},
-        {registration_method(registration.through)->is_module &&
-             (registration.state == REGISTRATION_REGISTERING ||
-              registration.state == REGISTRATION_REGISTERED),
-         "relay"},
+        {has_relay(&registration), "relay"},
     };
-    struct slice words = {0};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (rows[i].is_sent) {
-            words = words.size == 0 ? slice_of(rows[i].word)
-                                    : view_text(arena, "%.*s,%s", SLICE_ARG(words), rows[i].word);
+    *out = slice_of("nothing");
+    for (size_t i = 0, count = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (!rows[i].is_sent) {
+            continue;
         }
+        *out = count++ == 0 ? slice_of(rows[i].word)
+                            : view_text(arena, "%.*s,%s", SLICE_ARG(*out), rows[i].word);
     }
-    *out = words.size > 0 ? words : slice_of("nothing");
     return OK;
 }
 
