@@ -156,6 +156,7 @@ add_room(server
         repair/succession.c
         merge/awaited_filter.c
         merge/copy_scans.c
+        merge/discarded_messages.c
         merge/draft_queue.c
         merge/file_conviction.c
         merge/file_sweep.c

@@ -11,6 +11,7 @@
 
 #include "base/number.h"
 #include "catalogue/containment.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/remedy.h"
@@ -113,7 +114,7 @@ static int run_quarantine_search(struct cli *cli)
         exit_code = show_messages(cli, &found.messages);
     }
     if (found.more) {
-        (void)fprintf(stderr, "There may be more: narrow with --sender, --recipient or --until.\n");
+        cli_notes_more(cli, "There may be more: narrow with --sender, --recipient or --until.");
     }
     return remedy_call_explain_faults(cli, &found.faults, exit_code);
 }

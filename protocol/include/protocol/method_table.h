@@ -260,18 +260,19 @@
         rpc_empty, rpc_export, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                       \
         "The export's state and totals.")                                                          \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
-        rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
-        "Enable the export of mail metadata to Cisco XDR.")                                        \
+        rpc_export_enable, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                \
+        "Enable the export to Cisco XDR: of threats, or as chosen earlier, or with `all` of all "  \
+        "records.")                                                                                \
     ROW(RPC_EXPORT_SELECT, export_select, "export.select",                                         \
         rpc_select, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                       \
-        "Enable the export for threats only. export.enable selects all records again.")            \
+        "Enable the export for threats only, whatever was chosen earlier.")                        \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
         rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
         "Stop sending records, cases and automatic lookups to Cisco XDR.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                         \
-        "Choose which parts of each message are withheld from Cisco XDR: subjects, recipients, "   \
-        "internal, web-urls, or nothing.")                                                         \
+        "Withhold more from Cisco XDR: subjects, recipients, internal, web-urls. The word "        \
+        "nothing, alone or before others, clears the list.")                                       \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
         rpc_pause, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                     \
         "Pause the export. Records are kept.")                                                     \

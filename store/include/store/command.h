@@ -505,6 +505,8 @@ struct export_reject {
     uint64_t sequence;
     struct slice reason;
     struct coded reason_coded;
+    /* It was not sent, because its message was discarded before. It becomes no dead letter. */
+    bool is_discarded;
 };
 
 /* The records `from` + 1 to `to` were delivered, but for the rejects, which become dead letters.
@@ -523,8 +525,12 @@ struct export_pause {
     struct slice reason;
 };
 
+/* From this level on, the export's commands have `is_discarded`, `keeps_selection` and `adds`. */
+#define EXPORT_KEEPING_LEVEL 9
+
 struct export_consent {
-    uint64_t consent; /* enum consent, not UNSAID. */
+    uint64_t consent;     /* enum consent, not UNSAID. */
+    bool keeps_selection; /* A limit to threats that was set meanwhile stays. */
 };
 
 /* What of each record is kept back from the cloud: bits of enum sighting_omission (protocol/sighting.h). */
@@ -532,6 +538,7 @@ struct export_consent {
 
 struct export_omit {
     uint64_t omitted;
+    bool adds; /* What was omitted meanwhile stays omitted. */
 };
 
 /* As export_consent with CONSENT_GIVEN, but for some records only. That command selects all again. */

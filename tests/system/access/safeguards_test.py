@@ -27,8 +27,9 @@ def test_only_a_wider_export_is_an_event(node: Node, script: Script) -> None:
     wanted: list[str] = []
     steps: list[tuple[str, dict, str]] = [
         ("export.omit", {"omitted": "subjects,recipients"}, ""), ("export.select", {"only": "threats"}, "threats"),
-        ("export.enable", {}, "all_records"), ("export.enable", {}, ""), ("export.select", {"only": "threats"}, ""),
-        ("export.omit", {"omitted": "recipients,internal"}, "omissions"), ("export.disable", {}, ""),
+        ("export.enable", {}, ""), ("export.enable", {"all": True}, "all_records"), ("export.enable", {}, ""),
+        ("export.select", {"only": "threats"}, ""), ("export.omit", {"omitted": "internal"}, ""),
+        ("export.omit", {"omitted": "nothing,recipients,internal"}, "omissions"), ("export.disable", {}, ""),
         ("domain.set", {"domains": ["sub.a.example"]}, ""),
         ("domain.set", {"domains": ["a.example", "ba.example"]}, ""),
         ("domain.set", {"domains": ["ba.example", "c.example"]}, "own_domain")]

@@ -363,7 +363,7 @@ def test_a_plus_address_leads_to_its_mailbox(site: Site, node: Node) -> None:
 def test_a_full_export_queue_is_named_as_what_a_removal_waits_for(world: World) -> None:
     site = Site(world, 1, outbox_max="1000")
     node = site.node
-    node.call("export.enable")
+    node.call("export.enable", {"all": True})
     message = site.phish("ann")
     site.feed()
     for mid in range(node.call("export.status")["pending"], 1000, 500):

@@ -239,6 +239,7 @@ export interface Tables {
     not_selected: number;
     cloud_pause_reason_coded: CodedField;
     last_error_coded: CodedField;
+    sends: string;
   };
   problem: {
     what: string;
@@ -899,6 +900,9 @@ export interface Tables {
     percent: string;
     bytes: number;
   };
+  export_enable: {
+    all?: boolean;
+  };
   select: {
     only: string;
   };
@@ -1249,6 +1253,7 @@ export interface Tables {
   pivot_ask: {
     observables?: Observable[];
     again?: boolean;
+    links?: boolean;
   };
   verdicts: {
     verdicts: Verdict[];
@@ -2447,6 +2452,7 @@ export type FlowAppliance = Narrowed<'flow_appliance'>;
 export type TopQuery = Narrowed<'top_query'>;
 export type Top = Narrowed<'top'>;
 export type TopValue = Narrowed<'top_value'>;
+export type ExportEnable = Narrowed<'export_enable'>;
 export type Select = Narrowed<'select'>;
 export type Omit = Narrowed<'omit'>;
 export type Pause = Narrowed<'pause'>;
@@ -2666,7 +2672,7 @@ export interface Methods {
   'report.flow': [FlowQuery, Flow];
   'report.top': [TopQuery, Top];
   'export.status': [Empty, Export];
-  'export.enable': [Empty, Done];
+  'export.enable': [ExportEnable, Done];
   'export.select': [Select, Done];
   'export.disable': [Empty, Done];
   'export.omit': [Omit, Done];
