@@ -104,8 +104,7 @@ static struct status reply_with_plans(struct retention_job *job)
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
     struct rpc_deletion_plan plans[PLANS_MAX];
     struct rpc_retention result;
-    forecast_make(&job->view, &job->plans, forecast_limits_of(call->daemon, &job->view), kinds,
-                  &result);
+    forecast_make(&job->view, &job->plans, forecast_limits_of(call->daemon), kinds, &result);
     for (size_t i = 0; i < job->plans.count; i++) {
         const struct deletion_plan *plan = &job->plans.items[i];
         plans[i] = (struct rpc_deletion_plan){

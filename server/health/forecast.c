@@ -10,7 +10,7 @@
 
 #define HORIZON_DAYS 3653U
 
-struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct retention_view *view)
+struct forecast_limits forecast_limits_of(struct daemon *daemon)
 {
     const struct disk_watch *disk = &daemon->disk;
     struct store_size size;
@@ -20,7 +20,7 @@ struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct re
     return (struct forecast_limits){
         .store_size = number_minus(size.max / 100 * RETENTION_FULL_PERCENT, others),
         .disk_size = disk->space.size == 0 ? UINT64_MAX : number_minus(file_max, others),
-        .records_max = retention_records_max(&daemon->config, view),
+        .records_max = retention_records_max(&daemon->config),
     };
 }
 

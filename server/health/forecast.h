@@ -22,7 +22,7 @@ struct forecast_limits {
 };
 
 /* Of this node. */
-struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct retention_view *view);
+struct forecast_limits forecast_limits_of(struct daemon *daemon);
 
 /* All of `out` but its freshness. It borrows `kinds`. */
 void forecast_make(const struct retention_view *view, const struct deletion_plans *plans,

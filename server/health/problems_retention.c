@@ -97,14 +97,14 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
     }
 }
 
-static void look_at_records_max(struct daemon *daemon, struct problem_list *list,
-                                const struct rpc_retention *forecast, const char *when)
+/* Was any class given a retention, be it "forever"? */
+static bool has_retention(const struct retention_view *view)
 {
-    add(list, CODE_PROBLEM_RECORDS_LIMIT,
-        VALUES(.limit = forecast->records_max, .part = when,
-               .advice = daemon->config.records_max != 0 ? CODE_PHRASE_REMOVE_RECORDS_MAX
-                                                         : CODE_PHRASE_SET_RETENTION,
-               .days = forecast->full_in_days));
+    bool is_set = false;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        is_set = is_set || view->classes[i].days_set != 0;
+    }
+    return is_set;
 }
 
 void problems_retention(struct daemon *daemon, struct problem_list *list, bool is_store_named)
@@ -116,8 +116,7 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
         return;
     }
     look_at_deleter(daemon, list);
-    forecast_make(&view, &daemon->deleter->plans, forecast_limits_of(daemon, &view), kinds,
-                  &forecast);
+    forecast_make(&view, &daemon->deleter->plans, forecast_limits_of(daemon), kinds, &forecast);
     const bool is_full = slice_is(forecast.outlook, "full");
     if (!is_full &&
         (!slice_is(forecast.outlook, "fills") || forecast.full_in_days > WARNING_DAYS)) {
@@ -128,8 +127,9 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
     topic(list, "retention");
     if (slice_is(forecast.limit, "records_max")) {
         /* A records_max without any retention is how the administrator wants records to go. */
-        if (daemon->config.records_max == 0 || retention_is_set(&view)) {
-            look_at_records_max(daemon, list, &forecast, when);
+        if (has_retention(&view)) {
+            add(list, CODE_PROBLEM_RECORDS_LIMIT,
+                VALUES(.limit = forecast.records_max, .part = when, .days = forecast.full_in_days));
         }
     } else if (slice_is(forecast.limit, "store") && !is_store_named) {
         add(list, CODE_PROBLEM_STORE_LIMIT, VALUES(.part = when, .days = forecast.full_in_days));

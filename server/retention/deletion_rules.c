@@ -20,21 +20,9 @@ _Static_assert(RETENTION_KIND_WEB == RECORD_WEB && RETENTION_KEY_CLASS == RECORD
                    RETENTION_KEY_DISPOSITION == RECORD_KEY_DISPOSITION,
                "the store tells the classes by these");
 
-bool retention_is_set(const struct retention_view *view)
+uint64_t retention_records_max(const struct config *config)
 {
-    bool is_set = false;
-    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        is_set = is_set || view->classes[i].days_set != 0;
-    }
-    return is_set;
-}
-
-uint64_t retention_records_max(const struct config *config, const struct retention_view *view)
-{
-    if (config->records_max != 0) {
-        return config->records_max;
-    }
-    return retention_is_set(view) ? UINT64_MAX : RETENTION_RECORDS_DEFAULT;
+    return config->records_max != 0 ? config->records_max : UINT64_MAX;
 }
 
 static bool records_fill(const struct store_size *size)
@@ -173,8 +161,7 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
             .can_plan = view->is_counted,
             .can_delete = view->is_counted && store_takes(store, COMMAND_RECORDS_DELETE),
             .is_paused = store_is_paused(store),
-            .records = {.amount = export.retained,
-                        .configured = retention_records_max(config, view)},
+            .records = {.amount = export.retained, .configured = retention_records_max(config)},
             .space = {.amount = size.used, .configured = size.max / 100 * RETENTION_FULL_PERCENT},
             .records_fill_store = records_fill(&size),
             .last_sequence = export.last_sequence,

@@ -25,9 +25,6 @@
 /* The rest is for LMDB's free pages, and for records that arrive before the next step. */
 #define RETENTION_FULL_PERCENT 90
 
-/* While neither records_max nor any retention is set. */
-#define RETENTION_RECORDS_DEFAULT 5000000
-
 /* Unless an administrator confirms it, no message goes for its age so soon after its storing. A shorter retention
  * shortens this, too. */
 #define GRACE_DAYS 7U
@@ -109,11 +106,8 @@ MUST_USE struct status deletion_rules_read(struct store *store, const struct con
 /* False if deletion_plans_make() would surely find none. */
 bool deletion_rules_may_plan(const struct deletion_rules *rules);
 
-/* Was any class given a retention, be it "forever"? */
-bool retention_is_set(const struct retention_view *view);
-
 /* The configured limit on the number of records; UINT64_MAX if there is none. */
-uint64_t retention_records_max(const struct config *config, const struct retention_view *view);
+uint64_t retention_records_max(const struct config *config);
 
 /* What goes when the store reaches RETENTION_FULL_PERCENT. */
 enum retention_outlook {

@@ -670,6 +670,22 @@ static void test_overdue_records_go_first(void **state)
     }
 }
 
+/* 0.8.0 stored a limit of 5,000,000 records while no retention was set. */
+static void test_only_a_configured_number_is_a_limit(void **state)
+{
+    (void)state;
+    struct deletion_view view;
+    begin((struct config){0});
+    APPLY(LIMITS_SET, .limits_set = {.records_max = 5000000,
+                                     .size_max = deleter.size_max,
+                                     .audit_seen = store_audit_last(fixture.store)});
+    keep_up();
+    CHECK_OK(store_deletion(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.limits.records_max, UINT64_MAX);
+    CHECK_U64(deleter.records_max, UINT64_MAX);
+    end();
+}
+
 static void test_fallen_limit_shows_overdue_records(void **state)
 {
     (void)state;
@@ -1068,6 +1084,7 @@ int main(void)
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
         cmocka_unit_test(test_overdue_records_go_first),
+        cmocka_unit_test(test_only_a_configured_number_is_a_limit),
         cmocka_unit_test(test_fallen_limit_shows_overdue_records),
         cmocka_unit_test(test_limits_wait_for_a_confirmation_under_way),
         cmocka_unit_test(test_messages_go_whole),

@@ -20,14 +20,13 @@ async function enterDays(page: Page, kind: string, days: number): Promise<void> 
   await page.getByLabel('Days').fill(String(days));
 }
 
-test('retention: the dialog says what each kind will be kept for, and why its outlook differs', async () => {
+test('retention: the dialog says what each kind will be kept for', async () => {
   await site.visit(panel, async page => {
-    await page.getByRole('row', { name: /^Mail until 5,000,000 records in all/ }).waitFor();
+    await page.getByRole('row', { name: /^Mail forever/ }).waitFor();
     await enterDays(page, 'Mail', 5);
     const dialog = page.getByRole('dialog');
     await dialog.getByText('Mail: 5 days').waitFor();
     await dialog.getByText('Blocked or harmful requests: forever').waitFor();
-    await dialog.getByText('The initial limit of 5,000,000 records no longer applies.').waitFor();
   });
 });
 

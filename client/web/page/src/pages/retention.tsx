@@ -97,7 +97,7 @@ function ConfirmSetting({ setting, trial, plans, uncounted, onClose }: Losses & 
 }
 
 /* What the node would do with a setting. One kind's days can change or override another's. */
-function Outcome({ trial, present }: { trial: Retention; present: Retention }) {
+function Outcome({ trial }: { trial: Retention }) {
   return (
     <>
       <h3>{t('after_saving')}</h3>
@@ -106,16 +106,13 @@ function Outcome({ trial, present }: { trial: Retention; present: Retention }) {
           {t(`retained_${one.kind}`)}: <b>{keptOf(one, trial)}</b>
         </div>
       ))}
-      <p class="dim">
-        {present.records_max && !trial.records_max ? `${t('initial_limit_ends', { n: present.records_max })} ` : ''}
-        {outlookOf(trial)}
-      </p>
+      <p class="dim">{outlookOf(trial)}</p>
     </>
   );
 }
 
 /* Saving tries the setting first, so that no key is fast enough to delete what was not shown. */
-function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Retention; onClose: () => void }) {
+function SetRetention({ of, onClose }: { of: RetentionKind; onClose: () => void }) {
   const [text, setText] = useState(of.days > 0 ? String(of.days) : '');
   const [losses, setLosses] = useState<Losses | null>(null);
   const days = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
@@ -146,7 +143,7 @@ function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Re
       onClose={onClose}
     >
       <Field name={t('days_to_keep')} value={text} onValue={setText} help={t('days_to_keep_help')} />
-      <div role="status">{isValid && trial && <Outcome trial={trial} present={present} />}</div>
+      <div role="status">{isValid && trial && <Outcome trial={trial} />}</div>
     </Dialog>
   );
 }
@@ -204,7 +201,7 @@ export function RetentionPanel() {
         </tbody>
       </table>
       <Plans retention={retention} onDone={reply.again} />
-      {changed && <SetRetention of={changed} present={retention} onClose={() => setChanged(null)} />}
+      {changed && <SetRetention of={changed} onClose={() => setChanged(null)} />}
       {showsLog && <DeletionLogDialog onClose={() => setShowsLog(false)} />}
     </div>
   );
