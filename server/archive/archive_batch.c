@@ -9,6 +9,7 @@
 #include "archive_claim.h"
 #include "archive_entry.h"
 #include "archive_ledger.h"
+#include "archive_template.h"
 #include "store/command.h"
 
 /* Of the bodies of one batch. Its request is about four times as large. */
@@ -214,6 +215,8 @@ struct status archive_batch_send(struct archive_batch *batch)
     status = failed(status) ? status : archive_claim_renew(batch->link, batch->claim);
     status = failed(status) ? status : archive_template_install(batch->link);
     status = failed(status) ? status : read_entries(&work);
+    status =
+        failed(status) ? status : archive_template_check(batch->link, work.entries, work.count);
     status = failed(status) ? status : merge_entries(&work);
     status = failed(status) ? status : map_indices(&work);
     if (!failed(status)) {

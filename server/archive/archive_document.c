@@ -1,5 +1,5 @@
 /*
- * Writing and reading documents, and the template that maps their fields.
+ * Writing and reading documents.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,11 +14,6 @@
 #include "https/json_read.h"
 #include "protocol/ecs.h"
 #include "store/command.h"
-
-/* Raise the first number with every change of the mappings. A new key raises the second. */
-#define TEMPLATE_VERSION (6 + RECORD_KEY_KIND_END)
-
-#define TEXT_SIZE 320
 
 /* ---- The stored form, which stays readable for ever ---- */
 
@@ -294,75 +289,4 @@ bool archive_may_have_more(const struct message_record *message, uint64_t comple
     const bool has_start = message->started || message->complete;
     return complete_from_ms > 0 && message->mid != 0 &&
            (!has_start || message->start_ms < complete_from_ms + ARCHIVE_START_SPREAD_MS);
-}
-
-/* ---- The template ---- */
-
-#define TEMPLATE_SETTINGS "{\"codec\":\"best_compression\",\"auto_expand_replicas\":\"0-1\"}"
-
-static void write_properties(struct json_writer *json)
-{
-    ecs_write_properties(json);
-    json_key(json, "muster.name");
-    json_put_raw(json, "{\"type\":\"keyword\",\"doc_values\":false}");
-    json_key(json, ARCHIVE_FIELD_SEQUENCE);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, ARCHIVE_FIELD_STORED);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, ARCHIVE_FIELD_KEY_LEVEL);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, ARCHIVE_FIELD_KEY_LEVEL_5);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, ARCHIVE_FIELD_KEY_LEVEL_6);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, ARCHIVE_FIELD_KEY_LEVEL_8);
-    json_put_raw(json, "{\"type\":\"long\"}");
-    json_key(json, "muster.class");
-    json_put_raw(json, "{\"type\":\"keyword\"}");
-    for (int kind = 1; kind < RECORD_KEY_KIND_END; kind++) {
-        char field[ARCHIVE_FIELD_SIZE];
-        archive_document_key_field((enum record_key_kind)kind, field);
-        json_key(json, field);
-        json_put_raw(json, "{\"type\":\"keyword\"}");
-    }
-}
-
-static bool write_template(const char *prefix, struct buffer *out)
-{
-    struct json_writer json = {.out = out};
-    buffer_print(out,
-                 "{\"index_patterns\":[\"%s-mail-*\",\"%s-web-*\"],\"priority\":100,"
-                 "\"version\":%d,\"template\":{\"settings\":" TEMPLATE_SETTINGS
-                 ",\"mappings\":{\"dynamic\":false,\"properties\":{",
-                 prefix, prefix, TEMPLATE_VERSION);
-    write_properties(&json);
-    buffer_print(out, "}}}}");
-    return !json.failed;
-}
-
-struct status archive_template_install(struct archive_link *link)
-{
-    char path[TEXT_SIZE];
-    json_t *answer = NULL;
-    (void)snprintf(path, sizeof path, "/_index_template/%s?filter_path=*.index_template.version",
-                   archive_link_prefix(link));
-    struct archive_request request = {.method = "GET", .path = path};
-    struct status status = archive_link_call(link, &request, &answer);
-    const json_t *found = json_array_get(json_object_get(answer, "index_templates"), 0);
-    const uint64_t version = json_number(json_object_get(found, "index_template"), "version", 0);
-    json_decref(answer);
-    if (version >= TEMPLATE_VERSION || (failed(status) && status.code != STATUS_NOT_FOUND)) {
-        return status;
-    }
-    struct buffer body = {0};
-    answer = NULL;
-    status = fail(STATUS_NO_MEMORY, "write the template");
-    if (write_template(archive_link_prefix(link), &body)) {
-        path[strcspn(path, "?")] = '\0';
-        request = (struct archive_request){"PUT", path, buffer_slice(&body), false};
-        status = archive_link_call(link, &request, &answer);
-    }
-    json_decref(answer);
-    buffer_release(&body);
-    return failed(status) ? fail_as(status.code, CODED_OPENSEARCH_TEMPLATE(&status)) : OK;
 }

@@ -85,7 +85,4 @@ void archive_revisions_add(struct codec_list *revisions, const struct codec_list
  * `complete_from_ms` on; with 0 it has deleted none. */
 bool archive_may_have_more(const struct message_record *message, uint64_t complete_from_ms);
 
-/* Install the index template, unless OpenSearch has this version of it or a later one. */
-MUST_USE struct status archive_template_install(struct archive_link *link);
-
 #endif

@@ -6,6 +6,7 @@
 #include "archive_proof.h"
 
 #include "archive_claim.h"
+#include "archive_template.h"
 #include "archiver.h"
 #include "base/clock.h"
 #include "catalogue/imports.h"
@@ -116,9 +117,6 @@ static struct status repair(struct comparison *comparison, size_t count)
     size_t left_count = 0;
     struct status status = archive_claim_renew(comparison->proof->link, comparison->proof->claim);
     if (!failed(status)) {
-        status = archive_template_install(comparison->proof->link);
-    }
-    if (!failed(status)) {
         status = send_first(comparison, count, archive_entry_put);
     }
     if (!failed(status)) {
@@ -137,6 +135,13 @@ static struct status compare_records(struct comparison *comparison,
     struct status status = OK;
     for (size_t i = 0; i < count && !failed(status); i++) {
         status = add_entry(comparison, &records[i]);
+    }
+    if (!failed(status)) {
+        status = archive_template_install(comparison->proof->link);
+    }
+    if (!failed(status)) {
+        status =
+            archive_template_check(comparison->proof->link, comparison->entries, comparison->count);
     }
     return failed(status) ? status
                           : compare(comparison, comparison->count, difference, differing_count);

@@ -1,8 +1,9 @@
 /*
  * The proof that the archive holds some records, each message in its latest state. On a worker thread.
  *
- * The messages are searched by name, as a reader would, and the revisions in their documents are
- * compared with the cluster's, byte for byte. What differs is sent again, and searched once more.
+ * Their indices must have muster's mappings (archive_template.h). The messages are searched by name, as a reader
+ * would, and the revisions in their documents are compared with the cluster's, byte for byte. What differs is sent
+ * again, and searched once more.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -106,10 +106,11 @@ struct status archive_query_send(struct archive_link *link, json_t *body, json_t
     char path[PATH_SIZE];
     struct buffer text = {0};
     struct status status = fail(STATUS_NO_MEMORY, "write a query");
-    /* An index that somebody has closed fails the search, instead of being passed over. */
+    /* An index that somebody has closed fails the search, instead of being passed over. With segment
+     * replication a write's refresh reaches only the primary, and a replica that lags would look like a loss. */
     (void)snprintf(path, sizeof path,
                    "/%s-mail-*,%s-web-*/_search?allow_partial_search_results=false"
-                   "&expand_wildcards=open,closed",
+                   "&expand_wildcards=open,closed&preference=_primary",
                    archive_link_prefix(link), archive_link_prefix(link));
     *out = NULL;
     if (body != NULL && json_dump_callback(body, append, &text, JSON_COMPACT) == 0) {

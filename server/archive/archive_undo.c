@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "archive_claim.h"
+#include "archive_template.h"
 
 /* Messages that are looked up at a time. */
 #define STEP_COUNT 250U

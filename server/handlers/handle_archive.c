@@ -7,6 +7,7 @@
 
 #include "archive/archive_claim.h"
 #include "archive/archive_origin.h"
+#include "archive/archive_template.h"
 #include "archive/archiver.h"
 #include "base/clock.h"
 #include "catalogue/link.h"
@@ -214,8 +215,11 @@ static struct status try_archive(struct read_job *job)
         status = archive_origin_find(trial->link, job->store, trial->claim, &trial->origin);
     }
     /* During the pause after a restore, the template is left to the archiver. */
-    return failed(status) || store_is_paused(job->store) ? status
-                                                         : archive_template_install(trial->link);
+    if (failed(status) || store_is_paused(job->store)) {
+        return status;
+    }
+    status = archive_template_install(trial->link);
+    return failed(status) ? status : archive_template_simulate(trial->link);
 }
 
 static struct status on_enabled(struct call *call)

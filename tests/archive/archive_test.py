@@ -20,6 +20,7 @@ import invented
 import overlapping
 import people
 import reading
+import templates
 import undoing
 import writing
 from opensearch import OpenSearch, installed_home
@@ -47,6 +48,7 @@ STORIES = {
     "overlapping": overlapping.play_overlapping,
     "reused_mid_and_templates": overlapping.play_reused_mid_and_templates,
     "displacing": overlapping.play_displacing,
+    "templates": templates.play,
     "undoing": undoing.play,
     "holding": holding.play,
     "deleting": holding.play_deleting,
