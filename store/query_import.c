@@ -1,5 +1,5 @@
 /*
- * Queries on imports: their spans, refused periods, and records by their time of storing.
+ * Queries on imports: their spans, undone messages, refused periods, and records by their time of storing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,10 +8,28 @@
 #include "query_records.h"
 #include "rows/import_row.h"
 #include "rows/refused_row.h"
+#include "rows/undone_row.h"
 #include "store_state.h"
 
 /* Sequences that one store_stored() reads, or passes over. */
 #define STRETCH_COUNT 256U
+
+struct status store_undone(struct store *store, struct arena *arena,
+                           const struct story_query *query, struct undone_message *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *out = undone_row_get(&txn, query->kind, query->serial, query->id);
+    return reader_end(&txn, store, true, "undone message");
+}
+
+struct status store_undone_last_ms(struct store *store, struct arena *arena, uint64_t *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *out = undone_row_last_ms(&txn);
+    return reader_end(&txn, store, true, "undone messages");
+}
 
 struct status store_refused(struct store *store, struct arena *arena, bool is_web,
                             struct codec_list *out)

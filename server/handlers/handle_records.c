@@ -115,7 +115,7 @@ static void add_too_old(struct call *call, const struct message_record *record,
     }
 }
 
-/* `put` is the first command, so its records are the first of the call. */
+/* `put` is the first command. It has the records of its batch, apart from those that ingest has left out. */
 static void skip_too_old(struct call *call, const struct intake *intake,
                          const struct records_put *put)
 {
@@ -126,12 +126,17 @@ static void skip_too_old(struct call *call, const struct intake *intake,
     submission->rest.items = rest;
     submission->refused.items =
         arena_alloc(&call->arena, put->records.count, sizeof(struct refused_record));
-    for (size_t i = 0; i < in->records.count; i++) {
-        if (intake->is_too_old[i]) {
-            add_too_old(call, &records[i], (const struct record_put *)put->records.items + i);
+    const struct record_batch *batch = &submission->ingest.batch;
+    const size_t first = submission->ingest.round_applied;
+    for (size_t i = 0, at = 0; i < in->records.count; i++) {
+        const bool has_put =
+            i >= first && i - first < batch->count && !batch->found[i - first].is_left_out;
+        if (has_put && intake->is_too_old[at]) {
+            add_too_old(call, &records[i], (const struct record_put *)put->records.items + at);
         } else {
             rest[submission->rest.count++] = records[i];
         }
+        at += has_put;
     }
 }
 
@@ -315,6 +320,18 @@ static struct status reply_with_deletions(struct call *call)
 
 /* ---- Beginning ---- */
 
+/* Records of undone messages count as duplicates, also if the call has no others. */
+static struct status ingest_records(struct call *call, const struct ingest_request *request)
+{
+    struct ingest *ingest = call->state;
+    const struct status status = ingest_start(ingest, request);
+    if (status.code != STATUS_NOT_FOUND || ingest->round_applied < request->records.count) {
+        return status;
+    }
+    reply(call, OK, 0);
+    return OK;
+}
+
 static struct status start_ingest(struct call *call)
 {
     static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = reply};
@@ -334,13 +351,14 @@ static struct status start_ingest(struct call *call)
         .feed = in->feed,
         .records = in->records,
         .shifts_zones = in->feed.size > 0,
+        .skips_undone = !in->is_import,
         .drafts = &submission->drafts,
         .ops = &ops,
         .context = call,
     };
     submission->may_skip = (in->skips_too_old || in->records.count == 1) &&
                            store_takes(daemon->store, COMMAND_RECORDS_REFUSE);
-    status = ingest_start(&submission->ingest, &request);
+    status = ingest_records(call, &request);
     if (!failed(submission->refusal)) {
         return status;
     }
@@ -348,8 +366,7 @@ static struct status start_ingest(struct call *call)
     submission->result.shifted = submission->ingest.shifted_count;
     request.records = submission->rest;
     record_drafts_release(&submission->drafts);
-    return request.records.count > 0 ? ingest_start(&submission->ingest, &request)
-                                     : record_refusals(call);
+    return request.records.count > 0 ? ingest_records(call, &request) : record_refusals(call);
 }
 
 /* The node may have changed while the call waited in the queue. */

@@ -139,6 +139,7 @@ static struct status propose_batch(struct ingest *ingest, enum ingest_state stat
         .shifted_count =
             request->shifts_zones && state == INGEST_STORING ? &ingest->shifted_count : NULL,
         .addition_count = count_additions(ingest, state),
+        .skips_undone = request->skips_undone,
         .drafts = find_drafts(ingest, state),
     };
     become(ingest, state);

@@ -90,6 +90,8 @@
  *   An *addition* is a part that the node has made for a message that it has read: a raised part,
  *   and all that "What else adds parts?" lists. If its message is gone, an addition is left out.
  *   Below PRECONDITION_LEVEL commands have no sources, so A+B is stored.
+ *   A service's records of an undone message are left out, too (store/imports.h), so only an import
+ *   gets to step 5. Once an import has stored the message again, they are merged with it as usual.
  *
  * What runs where?
  *   A worker thread encodes the records of a large submission and derives their keys before ingest
@@ -156,6 +158,8 @@ struct ingest_request {
     bool shifts_zones;
     /* The first so many records are additions. */
     size_t addition_count;
+    /* Records of undone messages are left out. */
+    bool skips_undone;
     /* Optional: the drafts of the records. */
     struct record_drafts *drafts;
     const struct ingest_ops *ops;
@@ -217,7 +221,7 @@ struct ingest {
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and
  * nothing is stored; STATUS_INVALID says which record is not valid, and why. STATUS_NOT_FOUND: all
- * records are additions, and all were left out. */
+ * records were left out; `round_applied` is then their count. */
 MUST_USE struct status ingest_start(struct ingest *ingest, const struct ingest_request *request);
 
 /* The command was applied, and `new_count` of its records were new. */

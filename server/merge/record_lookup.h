@@ -33,7 +33,7 @@ struct lookup_result {
     bool has_parts;
     /* The revision of its put. A late part may go under that of a stored one. */
     uint64_t put_revision;
-    /* It has no put, and all other fields are zero: it could only add to a message that is gone. */
+    /* It has no put, and all other fields are zero: its message is gone. */
     bool is_left_out;
 };
 

@@ -13,6 +13,7 @@
 #include "protocol/record_fact.h"
 #include "record_revision.h"
 #include "store/command.h"
+#include "store/imports.h"
 #include "zone_shift.h"
 
 /* Bytes of msgpack around the texts of a put and of a key, at most. */
@@ -38,6 +39,8 @@ struct maker {
     struct buffer packed;
     /* Bytes of the look-up's `sources` that belong to the records which the command takes. */
     size_t taken_sources_size;
+    /* Of store_undone_last_ms(); 0 unless undone messages are skipped. */
+    uint64_t undone_last_ms;
 };
 
 static void index_record(const struct message_record *record, uint64_t level, bool is_late,
@@ -215,6 +218,29 @@ static void set_any_zone(struct message_record *record, uint64_t level)
     record->any_zone = record->supplement && level >= MESSAGE_ROUTE_LEVEL;
 }
 
+/* A record with a beginning is of the undone message only if it has the same, so the MID may be used again, and the
+ * log may be read in another zone. Lines without a beginning can follow after a long time in a quarantine. */
+static struct status find_undone(const struct maker *maker, const struct message_record *record,
+                                 bool *is_undone)
+{
+    const bool is_sequel = !record->started && !record->complete && !record->supplement;
+    const uint64_t reach_ms = is_sequel ? MESSAGE_SILENCE_MAX_MS : MESSAGE_SKEW_MAX_MS;
+    if (maker->undone_last_ms == 0 || record->start_ms > maker->undone_last_ms + reach_ms) {
+        return OK;
+    }
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {.kind = record_form_of(record)->kind,
+                                      .serial = record->serial,
+                                      .id = slice_of(message_record_id(record, id))};
+    struct undone_message undone;
+    const struct status status =
+        store_undone(maker->options->store, maker->options->arena, &query, &undone);
+    const uint64_t from_ms = is_sequel || record->supplement ? undone.last_ms : undone.start_ms;
+    *is_undone = undone.last_ms != 0 && record->start_ms + MESSAGE_SKEW_MAX_MS >= undone.start_ms &&
+                 record->start_ms <= from_ms + reach_ms;
+    return status;
+}
+
 /* Look the record up if it needs that, and make its put. */
 static struct status make_merged_put(struct maker *maker, size_t index,
                                      struct message_record *record, struct record_put *out)
@@ -225,18 +251,19 @@ static struct status make_merged_put(struct maker *maker, size_t index,
     const bool is_merged = options->looks_up_all || record_needs_lookup(record);
     const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
     struct status status = is_merged || may_shift ? look_up(options, lookup, index, record) : OK;
-    if (failed(status)) {
+    struct lookup_result *found = &lookup->batch->found[index];
+    bool is_gone = is_merged && index < options->addition_count && !found->has_parts;
+    if (!failed(status) && !is_gone && !found->has_parts) {
+        status = find_undone(maker, record, &is_gone);
+    }
+    if (failed(status) || is_gone) {
+        *found = (struct lookup_result){.is_left_out = true};
         return status;
     }
-    struct lookup_result *found = &lookup->batch->found[index];
     if (!is_merged) {
         *found = (struct lookup_result){.put_revision = record->revision};
         return take_or_make_put(maker, index, record, &(struct lookup_result){.merged = record},
                                 out);
-    }
-    if (index < options->addition_count && !found->has_parts) {
-        *found = (struct lookup_result){.is_left_out = true};
-        return OK;
     }
     status = take_or_make_put(maker, index, record, found, out);
     if (!failed(status) && found->merged->revision > record->revision) {
@@ -306,7 +333,14 @@ struct status record_puts_make(const struct record_puts_options *options,
     }
     struct maker maker = {.options = options};
     size_t count = 0;
-    struct status status = make_puts(&maker, batch, records->items, puts, &count);
+    struct status status =
+        options->skips_undone
+            ? store_undone_last_ms(options->store, options->arena, &maker.undone_last_ms)
+            : OK;
+    if (failed(status)) {
+        return status;
+    }
+    status = make_puts(&maker, batch, records->items, puts, &count);
     const struct slice sources = {maker.lookup.sources.data, maker.taken_sources_size};
     batch->sources = arena_copy(options->arena, sources).data;
     batch->source_count = sources.size / sizeof *batch->sources;

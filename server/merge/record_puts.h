@@ -51,6 +51,8 @@ struct record_puts_options {
     size_t *shifted_count;
     /* The first so many records are additions (ingest.h). One whose message is not found gets no put. */
     size_t addition_count;
+    /* Nor does a record of a message that was undone. */
+    bool skips_undone;
     /* NULL, or the `puts` of the records' drafts for this level. */
     struct record_put *drafts;
 };

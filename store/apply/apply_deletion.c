@@ -14,6 +14,7 @@
 #include "rows/refused_row.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
+#include "rows/undone_row.h"
 #include "store/command.h"
 
 #define NUMBER(tag, member)                                                                        \
@@ -305,9 +306,25 @@ enum refusal precondition_records_undo(struct apply *apply, const struct records
     return precondition_records_delete(apply, &command);
 }
 
+static void note_undone(struct txn *txn, const struct records_delete *command)
+{
+    const struct deleted_record *records = command->records.items;
+    struct cluster_view cluster;
+    if (!cluster_row_get(txn, &cluster) || cluster.level < UNDONE_LEVEL) {
+        return;
+    }
+    for (size_t i = 0; i < command->records.count; i++) {
+        struct record_row row;
+        if (record_row_get(txn, records[i].sequence, &row)) {
+            undone_row_add(txn, &row);
+        }
+    }
+}
+
 enum refusal apply_records_undo(struct apply *apply, const struct records_undo *undo)
 {
     const struct records_delete command = deletion_of(undo);
+    note_undone(apply->txn, &command);
     const enum refusal refusal = apply_records_delete(apply, &command);
     if (refusal == REFUSAL_NONE && undo->is_last && undo->run.size > 0) {
         import_row_add(apply->txn, (struct import_span){.run = undo->run,

@@ -13,6 +13,9 @@
  * A message that counted twice would keep its period open for ever. So the state remembers the last refusals: a batch
  * is sent again if its answer is lost, and a message may be submitted both before and after its end.
  *
+ * From UNDONE_LEVEL on, the state also remembers which records were undone. A service still has such a message in its
+ * memory or its spool, and would submit all of it with the next line or after a restart (server/merge/ingest.h).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_IMPORTS_H
@@ -22,6 +25,12 @@
 
 /* Beyond it the oldest span is forgotten. A batch needs a span only if other records were stored since the last. */
 #define IMPORT_SPANS_MAX 65536U
+
+#define UNDONE_LEVEL 9
+
+/* Beyond it the record that was undone first is forgotten. An undo ends with the newest records, which are those that
+ * a service can still have. */
+#define UNDONE_RECORDS_MAX 100000U
 
 /* Of mail, and of web requests. Beyond it, the two that were noted first become one. */
 #define REFUSED_PERIODS_MAX 64U
@@ -51,6 +60,23 @@ struct refused_period {
     /* Of the last refusal. */
     uint64_t refused_at_ms;
 };
+
+/* The last message with some kind, serial and id that was undone. */
+struct undone_message {
+    uint64_t start_ms;
+    /* Its highest revision; 0 if there is no such message. */
+    uint64_t last_ms;
+    /* Counts the undone records, from 1. */
+    uint64_t number;
+};
+
+/* For the thread that applies. Of the query, only `kind`, `serial` and `id` count. */
+MUST_USE struct status store_undone(struct store *store, struct arena *arena,
+                                    const struct story_query *query, struct undone_message *out);
+
+/* For the thread that applies: the highest `last_ms` of all undone messages, or 0. */
+MUST_USE struct status store_undone_last_ms(struct store *store, struct arena *arena,
+                                            uint64_t *out);
 
 /* For the thread that applies: a list of struct refused_period. */
 MUST_USE struct status store_refused(struct store *store, struct arena *arena, bool is_web,

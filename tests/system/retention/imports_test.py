@@ -144,6 +144,54 @@ def test_old_logs_of_a_service(world: World, node: Node, feed: Feed) -> None:
     node.muster("records", "undo", "--serial=T", "--yes", expect=2)
 
 
+def test_undone_mail_stays_undone(world: World, node: Node, feed: Feed) -> None:
+    """A service has the held messages 1 and 2 in its memory. It also reads the log anew, as after a restart."""
+    log, held = pathlib.Path(world.directory, "logs", "mail"), mail(1, 2, 0.1, end=HELD)
+
+    def release(mid: int) -> str:
+        return stamped(NOW_S, [f'MID {mid} released from quarantine "Policy" (manual) t=5',
+                               *DELIVERED.format(mid=mid).splitlines(), f"Message finished MID {mid} done"])
+
+    def append(text: str, live_mid: int) -> None:
+        with log.open("a") as file:
+            file.write(text + mail(live_mid, 1, 0, "live@a.example"))
+        wait_for("the service has read it", lambda: count(node, f"mid:{live_mid} from:live@a.example"))
+
+    write(log, held)
+    options = "--follow", "--serial=S", "--timezone=UTC"
+    service = feed.start("first", *options, f"--state={log.parent}.first", log)
+    wait_for("the held mail is stored", lambda: count(node, "class:mail") == 2)
+    undo(node, "--serial=S", "--stored-since=2h", "--live", "--yes")
+    append(release(1), 10)
+    check_equal("after its next line", count(node, "class:mail"), 1)
+    service.stop()
+    service = feed.start("second", *options, f"--state={log.parent}.second", log)
+    append("", 11)
+    check_equal("after a restart", count(node, "class:mail"), 2)
+    feed.read("S", held)
+    append(release(2), 12)
+    check_equal("after an import", (count(node, "from:old@a.example"),
+                                    count(node, "from:old@a.example result:delivered")), (2, 1))
+    service.stop()
+
+
+def test_what_an_undo_keeps_out(node: Node) -> None:
+    def submit(mid: int, after_s: int, **more: object) -> int:
+        at_ms = (NOW_S - DAY_S + after_s) * 1000
+        record = {"serial": "S", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms,
+                  "disposition": "delivered", **more}
+        return node.call("records.submit", {"records": [record]}).get("accepted", 0)
+    whole = {"started": True, "complete": True}
+    web = {"direction": "web", "icid": 7, "complete": True}
+    check_equal("at first", [submit(1, 0, **whole), submit(0, 0, **web)], [1, 1])
+    undo(node, "--serial=S", "--stored-since=2h", "--live", "--yes")
+    check_equal("the same message, its later lines, and the same request",
+                [submit(1, 0, **whole), submit(1, 3600), submit(0, 0, **web)], [0, 0, 0])
+    check_equal("another MID, another appliance, the MID's next use, and the later lines of that",
+                [submit(2, 0, **whole), submit(1, 0, serial="T", **whole), submit(1, 600, started=True),
+                 submit(1, 660)], [1, 1, 1, 1])
+
+
 def start_full(world: World) -> Node:
     """It keeps 1000 records, and has them."""
     cluster = Cluster(world, 1, records_max=1000)
@@ -192,6 +240,20 @@ def test_refusals_go_by_batch(world: World) -> None:
     check_equal("the counts", [summary[name] for name in ("too_old", "accepted", "duplicates")], [2000, 3, 0])
     check_equal("the cluster's count", sum(line["refused"] for line in imports(node)), 2000)
     check(node.status(stale=False)["applied_index"] - before < 100, "each refusal has its own commit")
+
+
+def test_undone_mail_beside_refused_mail(world: World) -> None:
+    node = start_full(world)
+
+    def message(mid: int, days_ago: int) -> dict[str, object]:
+        at_ms = (NOW_S - days_ago * DAY_S) * 1000
+        return {"serial": "T", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms,
+                "disposition": "delivered", "started": True, "complete": True}
+    node.call("records.submit", {"records": [message(1, 0)]})
+    undo(node, "--serial=T", "--stored-since=2h", "--live", "--yes")
+    node.call("records.submit", {"records": [message(2, 0)]})
+    node.call("records.submit", {"records": [message(1, 0), message(3, 0), message(4, 20)], "skips_too_old": True})
+    check_equal("stored", [count(node, f"serial:T mid:{mid}") for mid in (1, 3, 4)], [0, 1, 0])
 
 
 @pytest.mark.parametrize("last_run", ["first", "second"])

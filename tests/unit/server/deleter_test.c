@@ -14,6 +14,7 @@
 #include "protocol/record.h"
 #include "reports/summary_maker.h"
 #include "store/command.h"
+#include "store/imports.h"
 #include "store_fixture.h"
 
 #define HOUR_MS RETENTION_HOUR_MS
@@ -568,6 +569,48 @@ static void test_clock_stays_behind(void **state)
     end();
 }
 
+/* ---- Undoing ---- */
+
+/* Stores so many more messages, and undoes them. */
+static void add_and_undo(size_t count)
+{
+    static struct deleted_record records[2000];
+    for (size_t i = 0; i < count; i++) {
+        records[i].sequence = last_number + i + 1;
+    }
+    add_mail(count, START_MS);
+    APPLY(RECORDS_UNDO,
+          .records_undo.deletion = {.records = {records, count}, .seen = last_number});
+}
+
+static bool is_undone(const char *id)
+{
+    const struct story_query query = {
+        .kind = RECORD_MESSAGE, .serial = slice_of("SA"), .id = slice_of(id)};
+    struct undone_message undone;
+    CHECK_OK(store_undone(fixture.store, &fixture.arena, &query, &undone));
+    return undone.last_ms != 0;
+}
+
+static void test_the_last_undone_records_are_remembered(void **state)
+{
+    (void)state;
+    check_row("members of 0.8.0 remember none");
+    begin_at_level((struct config){0}, UNDONE_LEVEL - 1);
+    add_and_undo(1);
+    CHECK(!is_undone("1"));
+    end();
+    check_row("at the limit");
+    begin((struct config){0});
+    while (last_number < UNDONE_RECORDS_MAX) {
+        add_and_undo(2000);
+    }
+    CHECK(is_undone("1"));
+    add_and_undo(1);
+    CHECK(!is_undone("1") && is_undone("2") && is_undone("100001"));
+    end();
+}
+
 /* ---- records_max ---- */
 
 static void test_export_and_records_max(void **state)
@@ -1081,6 +1124,7 @@ int main(void)
         cmocka_unit_test(test_future_requests_refuse_no_mail),
         cmocka_unit_test(test_clock_is_set_back_twice),
         cmocka_unit_test(test_clock_stays_behind),
+        cmocka_unit_test(test_the_last_undone_records_are_remembered),
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
         cmocka_unit_test(test_overdue_records_go_first),
