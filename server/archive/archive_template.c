@@ -343,6 +343,21 @@ struct status archive_template_simulate(struct archive_link *link)
     return status;
 }
 
+/* `checked` is an object with the names of the indices that need no second check. */
+static struct status check_index_of(struct archive_link *link, const json_t *own,
+                                    const struct record_view *revision, json_t *checked)
+{
+    char index[ARCHIVE_INDEX_SIZE];
+    const struct archive_month month = {.month = archive_month_of(revision->observed_at_ms),
+                                        .is_web = revision->kind == RECORD_WEB};
+    (void)archive_month_index(archive_link_prefix(link), &month, index);
+    if (json_object_get(checked, index) != NULL) {
+        return OK;
+    }
+    (void)json_object_set_new(checked, index, json_true());
+    return check_index(link, own, index);
+}
+
 struct status archive_template_check(struct archive_link *link, const struct archive_entry *entries,
                                      size_t count)
 {
@@ -352,15 +367,7 @@ struct status archive_template_check(struct archive_link *link, const struct arc
     for (size_t i = 0; i < count; i++) {
         const struct record_view *revisions = entries[i].named.revisions.items;
         for (size_t at = 0; at < entries[i].named.revisions.count && !failed(status); at++) {
-            char index[ARCHIVE_INDEX_SIZE];
-            const struct archive_month month = {.month =
-                                                    archive_month_of(revisions[at].observed_at_ms),
-                                                .is_web = revisions[at].kind == RECORD_WEB};
-            (void)archive_month_index(archive_link_prefix(link), &month, index);
-            if (json_object_get(checked, index) == NULL) {
-                (void)json_object_set_new(checked, index, json_true());
-                status = check_index(link, own, index);
-            }
+            status = check_index_of(link, own, &revisions[at], checked);
         }
     }
     json_decref(checked);
