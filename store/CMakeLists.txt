@@ -21,6 +21,7 @@ add_room(store
         rows/deletion_row.c
         rows/misdated_row.c
         rows/import_row.c
+        rows/undone_row.c
         rows/refused_row.c
         rows/gap_row.c
         rows/directory_row.c

@@ -76,10 +76,8 @@ static struct status on_disabled(struct call *call)
                  registration.state == REGISTRATION_REGISTERED &&
                  registration_method(registration.through)->is_module;
     struct export_view export;
-    struct retention_view retention;
     bool deletes = !failed(store_export(call->daemon->store, &call->arena, &export)) &&
-                   !failed(store_retention(call->daemon->store, clock_now_ms(), &retention)) &&
-                   export.pending > retention_records_max(&call->daemon->config, &retention) &&
+                   export.pending > retention_records_max(&call->daemon->config) &&
                    export.pending > call->daemon->config.outbox_max;
     return call_done(
         call, "disabled; %s. An observable is sent only when somebody looks it up%s",

@@ -2304,7 +2304,6 @@ export const sentences = {
   deleted_confirmed_by: ['Confirmed by', '承認者'],
   deleted_by_itself: ['automatic', '自動'],
   after_saving: ['After saving', '保存後の設定'],
-  initial_limit_ends: ['The initial limit of {n} records no longer applies.', '初期設定の上限 {n} 件は解除されます。'],
   room_days: ['Room for about {n} more {n:day|days}.', 'あと約 {n} 日分の空きがあります。'],
   room_months: ['Room for about {n} more months.', 'あと約 {n} か月分の空きがあります。'],
   room_years: ['Room for about {n} more years.', 'あと約 {n} 年分の空きがあります。'],
