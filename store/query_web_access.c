@@ -23,6 +23,14 @@ struct status store_revoked_tokens(struct store *store, struct arena *arena, str
     return reader_end(&txn, store, true, "API tokens");
 }
 
+bool store_is_former_admin(struct store *store, struct arena *arena, struct slice actor)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    const bool is_former = actor_is_former_admin(&txn, actor);
+    return failed(reader_end(&txn, store, true, "user")) || is_former;
+}
+
 struct status store_proxy(struct store *store, struct arena *arena, struct proxy_enable *out)
 {
     struct txn txn;

@@ -503,9 +503,6 @@ static void say_word(struct web_answer *answer, bool good, const char *word)
 static bool may_read_metrics(const struct web_api *api, const struct web_request *request,
                              struct web_answer *answer)
 {
-    if (!request->has_token && request->local) {
-        return true;
-    }
     if (!request->has_token) {
         say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, CODED_WEB_METRICS_NEED_TOKEN());
         return false;
@@ -601,7 +598,7 @@ void web_api_handle_relay(void *context, const struct web_request *request,
                           struct web_answer *answer)
 {
     struct web_api *api = context;
-    /* For a load balancer. No metrics: behind a proxy on this machine, everybody would be local. */
+    /* For a load balancer. */
     if (strcmp(request->path, "/livez") == 0 || strcmp(request->path, "/readyz") == 0) {
         web_api_handle(api, request, answer);
     } else {

@@ -125,7 +125,6 @@ struct status web_proxy_identify(struct web_node *node, struct web_request *requ
         return reading;
     }
     memcpy(request->address, address, sizeof address);
-    request->local = false;
     if (session.session.size > 0) {
         request->session = session.session;
     }

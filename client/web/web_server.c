@@ -445,7 +445,6 @@ static bool ask_handler(struct web_server *server, struct MHD_Connection *connec
         return false;
     }
     web_host_source(info->client_addr, request.source);
-    request.local = web_host_is_loopback(request.address);
     request.params =
         slice_of(MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "params"));
     request.authorization = slice_of(header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION));

@@ -61,7 +61,6 @@ struct web_request {
     struct slice authorization;      /* The value of that header. */
     char address[64];                /* The browser's, without its port. */
     uint8_t source[WEB_SOURCE_SIZE]; /* web_host_source() of it. */
-    bool local;                      /* It is on this machine. */
     struct slice session; /* The cookie or the token, decoded; empty: nothing that could be one. */
     bool has_token;
     bool asks_to_upload;   /* The body is still arriving. The status 200 lets it go on. */

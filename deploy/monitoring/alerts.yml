@@ -4,7 +4,7 @@
 groups:
   - name: muster
     rules:
-      # With a token, a node that is down also fails the scrape: it is the node that checks the token.
+      # A node that is down also fails the scrape: it is the node that checks the token.
       - alert: MusterScrapeFails
         expr: up{job="muster"} == 0
         for: 2m

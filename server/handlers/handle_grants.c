@@ -5,6 +5,9 @@
  * demotes or removes a user is shown this list. Tokens and lasting recovery keys name their creator. For the rest,
  * the source is the newest STORE_AUDIT_LOOK_MAX lines of the audit log.
  *
+ * From STORE_TOKEN_CREATOR_LEVEL on, tokens end with the role. The API tokens are then named beside the list, because
+ * scripts depend on them.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <inttypes.h>
@@ -26,7 +29,7 @@
  * the archive and the backups' destination. */
 #define GRANTS_MAX                                                                                 \
     (STORE_API_TOKENS_MAX + STORE_TOKENS_MAX + BACKUP_KEYS_MAX + 2 * STORE_OPERATORS_MAX + 5)
-#define WARNINGS_MAX 3
+#define WARNINGS_MAX (STORE_API_TOKENS_MAX + 3)
 
 _Static_assert(GRANTS_MAX <= RPC_LIST_MAX, "an answer has all grants");
 
@@ -36,6 +39,7 @@ struct grant_sources {
     struct slice actor; /* The user, as rows and the audit log name them. */
     uint64_t now_ms;
     uint64_t key_epoch;
+    uint64_t level;
     struct codec_list api_tokens;  /* api_token_view */
     struct codec_list join_tokens; /* join_token_view */
     struct codec_list users;       /* operator_view */
@@ -51,6 +55,9 @@ static struct status read_sources(struct store *store, struct arena *arena,
                                   struct grant_sources *out)
 {
     struct status status = store_api_tokens(store, arena, &out->api_tokens);
+    if (!failed(status)) {
+        status = store_level(store, &out->level);
+    }
     if (!failed(status)) {
         status = store_join_tokens(store, arena, &out->join_tokens);
     }
@@ -115,14 +122,19 @@ static void add_member(const struct grant_sources *sources, struct arena *arena,
     }
 }
 
+static bool is_own_token(const struct grant_sources *sources, const struct api_token_view *token)
+{
+    return slice_equal(token->created_by, sources->actor) && sources->now_ms < token->expires_at_ms;
+}
+
 static void add_tokens(const struct grant_sources *sources, struct arena *arena,
                        union rpc_grant_list *out)
 {
+    const bool outlast = sources->level < STORE_TOKEN_CREATOR_LEVEL;
     for (size_t i = 0; i < sources->api_tokens.count; i++) {
         const struct api_token_view *token =
             (const struct api_token_view *)sources->api_tokens.items + i;
-        if (slice_equal(token->created_by, sources->actor) &&
-            sources->now_ms < token->expires_at_ms) {
+        if (outlast && is_own_token(sources, token)) {
             add_grant(arena, RPC_GRANT_API_TOKEN, token->name,
                       CODED_GRANT_API_TOKEN(token->name, rpc_role_name((enum rpc_role)token->role)),
                       out);
@@ -136,7 +148,7 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
         }
         if (token->used_at_ms != 0) {
             add_member(sources, arena, token->used_by, out);
-        } else if (token->revoked_at_ms == 0 && sources->now_ms < token->expires_at_ms) {
+        } else if (outlast && token->revoked_at_ms == 0 && sources->now_ms < token->expires_at_ms) {
             add_grant(arena, "join_token", token->token_id, CODED_GRANT_JOIN_TOKEN(token->token_id),
                       out);
         }
@@ -262,7 +274,13 @@ static struct codec_list make_warnings(const struct grant_sources *sources, bool
                                        struct arena *arena)
 {
     struct coded *warnings = arena_alloc(arena, WARNINGS_MAX, sizeof *warnings);
+    const struct api_token_view *tokens = sources->api_tokens.items;
     size_t count = 0;
+    for (size_t i = 0; i < sources->api_tokens.count; i++) {
+        if (sources->level >= STORE_TOKEN_CREATOR_LEVEL && is_own_token(sources, &tokens[i])) {
+            warnings[count++] = coded_make(arena, CODED_TOKEN_ENDS_WITH_ROLE(tokens[i].name));
+        }
+    }
     if (sources->older_sequence != 0) {
         warnings[count++] = coded_make(arena, CODED_GRANTS_OLDER(STORE_AUDIT_LOOK_MAX));
     }

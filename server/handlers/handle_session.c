@@ -72,7 +72,6 @@ static struct status accept_sign_in(struct call *call, const struct operator_vie
         session_begin(sessions, found, params->origin, clock_monotonic_ms(), bytes);
     if (directory != NULL) {
         session->generation = directory->generation;
-        session->role = (enum rpc_role)found->role;
         session->verified_at_ms = session->began_at_ms;
         session->recheck_ms = directory->place.recheck_s * 1000;
     }
@@ -184,6 +183,15 @@ static void on_directory_opened(struct directory_job *job)
     call_release(call);
 }
 
+/* An invitation ends with the role of the administrator who created it, as a token does. */
+static bool is_invited(struct call *call, const struct rpc_session_open *in)
+{
+    struct sessions *sessions = call->daemon->sessions;
+    return !store_is_former_admin(call->daemon->store, &call->arena,
+                                  slice_of(sessions->invitation.invited_by)) &&
+           session_take_invitation(sessions, in->name, in->password, clock_monotonic_ms());
+}
+
 struct status handle_session_open(struct call *call, const struct rpc_session_open *in)
 {
     struct operator_view found;
@@ -200,8 +208,7 @@ struct status handle_session_open(struct call *call, const struct rpc_session_op
     (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
     /* A name that does not exist takes as long. */
     bool known = find_operator(call, in->name, &found);
-    if (known && session_take_invitation(call->daemon->sessions, in->name, in->password,
-                                         clock_monotonic_ms())) {
+    if (known && is_invited(call, in)) {
         return on_opened(call, OK, found.password);
     }
     if (!known) {
@@ -221,7 +228,8 @@ struct status handle_session_invite(struct call *call, const struct rpc_name *in
     if (!find_operator(call, in->name, &found)) {
         return fail_as(STATUS_NOT_FOUND, CODED_USER_WITHOUT_PASSWORD());
     }
-    session_invite(call->daemon->sessions, in->name, clock_monotonic_ms(), code);
+    session_invite(call->daemon->sessions, in->name, call->caller.actor, clock_monotonic_ms(),
+                   code);
     log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", in->name),
               log_text("actor", call->caller.actor));
     call_reply(call, &(struct rpc_invitation){.code = slice_of(code)});

@@ -74,6 +74,11 @@ bool session_is_local_name(struct store *store, struct arena *arena, struct slic
     return !failed(store_operator(store, arena, name, &found)) && found.password.size > 0;
 }
 
+bool session_is_demotion(enum rpc_role before, enum rpc_role after)
+{
+    return before != RPC_ROLE_HELPDESK && (after == RPC_ROLE_HELPDESK || after < before);
+}
+
 bool session_operator(const struct session *session, struct store *store, struct arena *arena,
                       struct operator_view *found)
 {
@@ -87,7 +92,8 @@ bool session_operator(const struct session *session, struct store *store, struct
     }
     if (session->generation == 0) {
         return !failed(store_operator(store, arena, name, found)) &&
-               began_with(session, found->password);
+               began_with(session, found->password) &&
+               !session_is_demotion(session->role, (enum rpc_role)found->role);
     }
     *found = (struct operator_view){.name = name, .role = session->role};
     return !failed(store_directory(store, arena, &directory)) &&
@@ -143,6 +149,7 @@ struct session *session_begin(struct sessions *sessions, const struct operator_v
     hash_of(found->password, session->password);
     (void)slice_to_text(found->name, session->name, sizeof session->name);
     (void)slice_to_text(origin, session->origin, sizeof session->origin);
+    session->role = (enum rpc_role)found->role;
     session->since_ms = clock_now_ms();
     session->began_at_ms = now_ms;
     session->used_at_ms = now_ms;
@@ -206,7 +213,6 @@ struct session *session_of_proxy(struct sessions *sessions, const struct operato
     session = session_begin(sessions, found, origin, now_ms, unused);
     hash_of(derived, session->hash);
     session->is_proxied = true;
-    session->role = (enum rpc_role)found->role;
     return session;
 }
 
@@ -221,13 +227,14 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
         session_end(session);
         return NULL;
     }
+    session->role = (enum rpc_role)found->role;
     return session;
 }
 
 /* ---- The invitation ---- */
 
-void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
-                    char code[2 * RPC_SECRET_SIZE + 1])
+void session_invite(struct sessions *sessions, struct slice name, const char *actor,
+                    uint64_t now_ms, char code[2 * RPC_SECRET_SIZE + 1])
 {
     struct invitation *invitation = &sessions->invitation;
     uint8_t bytes[RPC_SECRET_SIZE];
@@ -235,6 +242,7 @@ void session_invite(struct sessions *sessions, struct slice name, uint64_t now_m
     hex_encode((struct slice){.data = bytes, .size = sizeof bytes}, code);
     secret_wipe(bytes, sizeof bytes);
     (void)slice_to_text(name, invitation->name, sizeof invitation->name);
+    (void)slice_to_text(slice_of(actor), invitation->invited_by, sizeof invitation->invited_by);
     hash_of(slice_of(code), invitation->hash);
     invitation->ends_at_ms = now_ms + SESSION_INVITED_MS;
 }

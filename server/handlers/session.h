@@ -3,8 +3,8 @@
  * when musterd restarts signs in again.
  *
  * The browser holds 32 random bytes, this table their SHA-256. Who the operator is, and what he may do, is
- * looked up in the state at each call: a removed operator, another role or another password counts at
- * once. For users of the directory see directory_sessions.h, for those of the reverse proxy
+ * looked up in the state at each call: a removal, a demotion or another password ends the session, and
+ * a promotion counts at once. For users of the directory see directory_sessions.h, for those of the reverse proxy
  * handle_proxy.c. A call with an API token has no session: see token_call.h.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -42,7 +42,7 @@ struct session {
     uint64_t used_at_ms;      /* */
     uint64_t confirmed_at_ms; /* When the password was given last. */
 
-    enum rpc_role role; /* Unless the user is a local one. */
+    enum rpc_role role; /* As it was at the last call or lookup. */
 
     /* Of the directory's settings; 0 for other users, who have none of what follows. */
     uint64_t generation;
@@ -63,6 +63,7 @@ struct strike {
 /* Stands for a user's password in one sign-in. */
 struct invitation {
     char name[RPC_NAME_SIZE_MAX + 1];
+    char invited_by[RPC_ACTOR_SIZE_MAX + 1];
     uint8_t hash[STORE_HASH_SIZE]; /* Of its code. */
     uint64_t ends_at_ms;           /* Monotonic; 0: there is none. */
 };
@@ -101,6 +102,9 @@ bool session_lives(const struct session *session, uint64_t now_ms);
 bool session_operator(const struct session *session, struct store *store, struct arena *arena,
                       struct operator_view *found);
 
+/* Whether a change from one role of a person to another ends the person's sessions. */
+bool session_is_demotion(enum rpc_role before, enum rpc_role after);
+
 /* Of a user of the directory: whether it began with this entry. */
 bool session_has_dn(const struct session *session, const char *dn);
 
@@ -110,8 +114,8 @@ bool session_is_local_name(struct store *store, struct arena *arena, struct slic
 void session_end(struct session *session);
 
 /* Replace the invitation by a new one, and write its code. */
-void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
-                    char code[2 * RPC_SECRET_SIZE + 1]);
+void session_invite(struct sessions *sessions, struct slice name, const char *actor,
+                    uint64_t now_ms, char code[2 * RPC_SECRET_SIZE + 1]);
 
 /* Whether this is the invitation, which is then used up. */
 bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,

@@ -65,6 +65,15 @@ struct slice own_domains_get(struct txn *txn);
 /* In apply_setup.c: what setup_set stored. */
 struct setup_set setup_get(struct txn *txn);
 
+/* In apply_web_access.c. */
+
+/* Whether a token of this creator must not exist. A member that lags behind may pass on the request of a user who
+ * is removed already, so the commands that create tokens ask, too. */
+bool token_is_orphaned(struct txn *txn, struct slice creator);
+
+/* Revoke all such API tokens and join tokens. Call it after a change of the users, or of the feature level. */
+void tokens_revoke_orphaned(struct apply *apply);
+
 /* In apply_key.c. */
 
 /* A secret that is sealed by another key than the present one would open for nobody later. */

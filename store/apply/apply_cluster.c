@@ -148,6 +148,7 @@ enum refusal apply_level_raise(struct apply *apply, const struct level_raise *ra
     }
     cluster.level = raise->level;
     cluster_row_put(apply->txn, &cluster);
+    tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 
@@ -274,6 +275,9 @@ enum refusal apply_join_token_create(struct apply *apply, const struct join_toke
     if (!is_hex(create->token_id, TOKEN_ID_SIZE) || create->secret_hash.size != STORE_HASH_SIZE ||
         create->expires_at_ms <= apply->stamp->at_ms) {
         return REFUSAL_FIELD;
+    }
+    if (token_is_orphaned(apply->txn, apply->stamp->actor)) {
+        return REFUSAL_OPERATOR_UNKNOWN;
     }
     if (row_get(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_row_codec, &token)) {
         return REFUSAL_NAME_EXISTS;

@@ -234,6 +234,7 @@ enum refusal apply_operator_put(struct apply *apply, const struct operator_put *
         .password = before.password,
     };
     row_put(apply->txn, TABLE_OPERATOR, put->name, &operator_row_codec, &row);
+    tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 
@@ -249,6 +250,7 @@ enum refusal apply_operator_remove(struct apply *apply, const struct operator_re
         return REFUSAL_OPERATOR_UNKNOWN;
     }
     txn_delete(apply->txn, TABLE_OPERATOR, remove->name);
+    tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 
@@ -293,6 +295,7 @@ enum refusal apply_operator_role(struct apply *apply, const struct operator_role
     }
     row.role = change->role;
     row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row);
+    tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 

@@ -37,6 +37,13 @@ static bool is_token_role(uint64_t role)
            role == ROLE_MONITOR;
 }
 
+bool token_is_orphaned(struct txn *txn, struct slice creator)
+{
+    struct cluster_view cluster;
+    return cluster_row_get(txn, &cluster) && cluster.level >= STORE_TOKEN_CREATOR_LEVEL &&
+           actor_is_former_admin(txn, creator);
+}
+
 static const struct codec_field api_token_create_fields[] = {
     CODEC_FIELD(struct api_token_create, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_FIELD(struct api_token_create, 2, role, CODEC_U64, STORE_ENUM_MAX),
@@ -52,6 +59,9 @@ enum refusal apply_api_token_create(struct apply *apply, const struct api_token_
         create->hash.size != STORE_HASH_SIZE || tokens.count == STORE_API_TOKENS_MAX ||
         find_token(tokens, create->name) < tokens.count) {
         return REFUSAL_FIELD;
+    }
+    if (token_is_orphaned(apply->txn, apply->stamp->actor)) {
+        return REFUSAL_OPERATOR_UNKNOWN;
     }
     struct api_token_view *all = grow(apply->txn, tokens, sizeof *all);
     if (all != NULL) {
@@ -100,6 +110,32 @@ enum refusal apply_api_token_revoke(struct apply *apply, const struct api_token_
     memmove(&all[at], &all[at + 1], (tokens.count - at) * sizeof *all);
     api_tokens_put(apply->txn, tokens);
     return REFUSAL_NONE;
+}
+
+void tokens_revoke_orphaned(struct apply *apply)
+{
+    const struct codec_list api_tokens = api_tokens_get(apply->txn);
+    struct api_token_view *api = api_tokens.items;
+    size_t kept = 0;
+    for (size_t i = 0; i < api_tokens.count; i++) {
+        if (token_is_orphaned(apply->txn, api[i].created_by)) {
+            remember_revoked(apply->txn, &api[i]);
+        } else {
+            api[kept++] = api[i];
+        }
+    }
+    if (kept < api_tokens.count) {
+        api_tokens_put(apply->txn, (struct codec_list){api, kept});
+    }
+    const struct codec_list join_tokens =
+        rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_row_codec);
+    const struct join_token_view *join = join_tokens.items;
+    for (size_t i = 0; i < join_tokens.count; i++) {
+        if (token_is_orphaned(apply->txn, join[i].created_by)) {
+            /* A token that is used or revoked already stays as it is. */
+            (void)apply_join_token_revoke(apply, &(struct join_token_revoke){join[i].token_id});
+        }
+    }
 }
 
 static const struct codec_field api_token_use_fields[] = {

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "web_access_row.h"
+#include "base/text.h"
 #include "command_fields.h"
 #include "store/command.h"
 
@@ -60,6 +61,19 @@ struct codec_list revoked_tokens_get(struct txn *txn)
 void revoked_tokens_put(struct txn *txn, struct codec_list tokens)
 {
     list_put(txn, &revoked_codec, tokens);
+}
+
+bool actor_is_former_admin(struct txn *txn, struct slice actor)
+{
+    struct operator_view user;
+    struct slice name = actor;
+    if (!slice_skip(&name, "operator ") || name.size == 0) {
+        return false;
+    }
+    if (row_get(txn, TABLE_OPERATOR, name, &operator_row_codec, &user)) {
+        return user.role != ROLE_ADMIN;
+    }
+    return !slice_ends(name, " (directory)");
 }
 
 static const struct codec_field proxy_enable_fields[] = {

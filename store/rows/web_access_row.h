@@ -17,6 +17,10 @@ void api_tokens_put(struct txn *txn, struct codec_list tokens);
 struct codec_list revoked_tokens_get(struct txn *txn);
 void revoked_tokens_put(struct txn *txn, struct codec_list tokens);
 
+/* `actor` did something that only an administrator may do. "operator eve" is a former one unless the user eve has that
+ * role now. "uid 0" and "operator eve (directory)" never are, because the state does not hold their roles. */
+bool actor_is_former_admin(struct txn *txn, struct slice actor);
+
 /* False while no reverse proxy is enabled: the row has no hash. */
 bool proxy_row_get(struct txn *txn, struct proxy_enable *out);
 void proxy_row_put(struct txn *txn, const struct proxy_enable *row);

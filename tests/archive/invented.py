@@ -11,6 +11,7 @@ import urllib.parse
 
 from archived import Archive, count_stored
 from testenv.cluster import World
+from testenv.page import new_script
 from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
@@ -66,7 +67,8 @@ def check_away(installation: Installation, archive: Archive) -> None:
         query = urllib.parse.urlencode({"params": json.dumps(params)})
         last = installation.page.ask("GET", f"/api/v1/file/{path}?{query}")[2].splitlines()[-1]
         check(last.startswith('"ERROR: this file is incomplete: the archive'), f"{path}: {last}")
-    check("muster_archive_enabled 1\n" in installation.page.ask("GET", "/metrics")[2], "the metrics have it")
+    monitor = new_script(installation.node, installation.page.address, "prometheus", "monitor")
+    check("muster_archive_enabled 1\n" in monitor.ask("GET", "/metrics")[2], "the metrics have it")
     check_notice(installation)
 
 

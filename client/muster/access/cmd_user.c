@@ -108,52 +108,21 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     return 0;
 }
 
-/* A node before 0.7.0 makes no list, so --revoke-tokens must find the tokens here. */
-static struct status find_api_tokens(struct cli *cli, struct rpc_grants *out,
-                                     struct connection_error *error)
-{
-    struct rpc_api_tokens listed = {0};
-    char actor[RPC_ACTOR_SIZE_MAX];
-    const struct status status =
-        cli_try_patiently(cli, RPC_API_TOKEN_LIST, &(struct rpc_empty){0}, &listed, error);
-    if (failed(status)) {
-        return status;
-    }
-    const struct rpc_api_token *all = listed.tokens.items;
-    out->grants.items = arena_alloc(&cli->arena, listed.tokens.count, sizeof *out->grants.items);
-    (void)snprintf(actor, sizeof actor, "operator %s", cli->arguments[0]);
-    for (size_t i = 0; i < listed.tokens.count; i++) {
-        if (!all[i].expired && slice_equal(all[i].created_by, slice_of(actor))) {
-            out->grants.items[out->grants.count++] = (struct rpc_grant){
-                slice_of(RPC_GRANT_API_TOKEN), all[i].name,
-                coded_make(&cli->arena, CODED_GRANT_API_TOKEN(all[i].name, all[i].role))};
-        }
-    }
-    return OK;
-}
-
 /* Ask before the change, because the caller may be that user. A failure does not keep anybody from taking a role
- * away, unless the tokens were to be revoked with it. */
-static int find_grants(struct cli *cli, struct slice role, struct rpc_grants *out)
+ * away. */
+static struct rpc_grants find_grants(struct cli *cli, struct slice role)
 {
     const struct rpc_grants_query query = {cli_argument(cli, 0), role};
+    struct rpc_grants found = {0};
     struct connection_error error;
-    struct status status = cli_try_patiently(cli, RPC_OPERATOR_GRANTS, &query, out, &error);
-    if (failed(status) && error.code == RPC_UNKNOWN_METHOD && role.size == 0) {
-        status = find_api_tokens(cli, out, &error);
-    }
-    if (!failed(status)) {
-        return 0;
-    }
-    *out = (struct rpc_grants){0};
-    if (role.size == 0 && cli_has(cli, "--revoke-tokens")) {
-        return cli_explain(cli, &error);
+    if (!failed(cli_try_patiently(cli, RPC_OPERATOR_GRANTS, &query, &found, &error))) {
+        return found;
     }
     if (error.code != RPC_UNAUTHORIZED) {
         (void)fputs("note: the node did not say which tokens and keys this user has created\n",
                     stderr);
     }
-    return 0;
+    return (struct rpc_grants){0};
 }
 
 static void print_coded(struct cli *cli, const char *lead, const struct coded *coded)
@@ -205,11 +174,9 @@ static int run_operator_add(struct cli *cli)
                       status.message);
         return CLI_EXIT_USAGE;
     }
-    struct rpc_grants found = {0};
-    int exit_code = add.replace ? find_grants(cli, add.role, &found) : 0;
-    if (exit_code == 0) {
-        exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
-    }
+    const struct rpc_grants found =
+        add.replace ? find_grants(cli, add.role) : (struct rpc_grants){0};
+    int exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
     if (exit_code != 0) {
         return exit_code;
     }
@@ -239,76 +206,23 @@ static int run_operator_list(struct cli *cli)
     return cmd_read(cli, RPC_OPERATOR_LIST, &operators, show_operators);
 }
 
-static bool asks_to_revoke(const struct cli *cli)
-{
-    char answer[16] = "";
-    if (cli_has(cli, "--yes")) {
-        return false;
-    }
-    (void)fputs("Revoke the API tokens, too? [yes/no] ", stderr);
-    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
-}
-
-static bool is_api_token(const struct rpc_grant *grant)
-{
-    return slice_equal(grant->kind, slice_of(RPC_GRANT_API_TOKEN));
-}
-
-static bool has_api_token(const struct rpc_grants *found)
-{
-    for (size_t i = 0; i < found->grants.count; i++) {
-        if (is_api_token(&found->grants.items[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The tokens go before the user, because the caller may be that user. */
-static int revoke_api_tokens(struct cli *cli, const struct rpc_grants *found)
-{
-    for (size_t i = 0; i < found->grants.count; i++) {
-        const struct rpc_grant *grant = &found->grants.items[i];
-        if (!is_api_token(grant)) {
-            continue;
-        }
-        const int exit_code = cli_call(cli, RPC_API_TOKEN_REVOKE, &(struct rpc_name){grant->name},
-                                       &(struct rpc_done){0});
-        if (exit_code != 0) {
-            return exit_code;
-        }
-        (void)fprintf(stderr, "The API token %s is revoked.\n",
-                      output_safe(&cli->arena, grant->name));
-    }
-    return 0;
-}
-
 static int run_operator_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
-    struct rpc_grants found = {0};
-    int exit_code = find_grants(cli, slice_of(""), &found);
-    if (exit_code != 0) {
-        return exit_code;
-    }
+    const struct rpc_grants found = find_grants(cli, slice_of(""));
+    int exit_code = 0;
     print_grants(cli, &found);
     if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
         return exit_code;
     }
-    if (has_api_token(&found) && (cli_has(cli, "--revoke-tokens") || asks_to_revoke(cli))) {
-        exit_code = revoke_api_tokens(cli, &found);
-    }
-    return exit_code != 0 ? exit_code : cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
+    return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
 }
 
 static int run_operator_role(struct cli *cli)
 {
     const struct rpc_operator_role change = {cli_argument(cli, 0), cli_argument(cli, 1)};
-    struct rpc_grants found = {0};
-    int exit_code = find_grants(cli, change.role, &found);
-    if (exit_code == 0) {
-        exit_code = cli_call(cli, RPC_OPERATOR_ROLE, &change, NULL);
-    }
+    const struct rpc_grants found = find_grants(cli, change.role);
+    const int exit_code = cli_call(cli, RPC_OPERATOR_ROLE, &change, NULL);
     if (exit_code == 0) {
         print_grants(cli, &found);
     }
@@ -352,11 +266,9 @@ const struct cli_command user_commands[] = {
     {
         .words = "user remove",
         .arguments = {"NAME", 1, 1},
-        .summary = "Remove a user and close their connections",
+        .summary = "Remove a user, end their sessions and revoke their tokens",
         .example = "muster user remove eve",
-        .options = CLI_OPTIONS(
-            CLI_FLAG("--revoke-tokens", "Also revoke the API tokens that the user created"),
-            CLI_OPTION_YES),
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_operator_remove,
     },
     {

@@ -16,6 +16,9 @@ struct proxy_enable;
 /* From it on, the state has the last use of tokens, revoked tokens, and the proxy's sign-out. */
 #define STORE_WEB_REVIEW_LEVEL 5
 
+/* From this level on, API tokens and join tokens are revoked when their creator is demoted or removed. */
+#define STORE_TOKEN_CREATOR_LEVEL 9
+
 struct api_token_view {
     struct slice name;
     uint64_t role;     /* enum role */
@@ -33,6 +36,9 @@ MUST_USE struct status store_api_tokens(struct store *store, struct arena *arena
 /* The last STORE_API_TOKENS_MAX that were revoked, so that the access log can name one that is still tried. */
 MUST_USE struct status store_revoked_tokens(struct store *store, struct arena *arena,
                                             struct codec_list *out);
+
+/* Whether the actor is a local user who has been demoted or removed. True if the state cannot be read. */
+bool store_is_former_admin(struct store *store, struct arena *arena, struct slice actor);
 
 #define STORE_PROXY_GROUP_SIZE_MAX 512
 

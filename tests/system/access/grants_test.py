@@ -1,19 +1,22 @@
-"""What an administrator has created outlasts their role, so each way of taking that role away names it.
+"""An administrator's tokens end with the role. Each way of taking that role away names what outlasts it.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import json
 import pathlib
 
-from testenv.cluster import STEADY, Cluster, Node, World
-from testenv.fake_node import DONE, FRESH, Checker
+import pytest
+
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, contains, wait_for
 
 PASSWORD = "correct horse battery"
 
 
-def add_admins(node: Node, *names: str) -> None:
-    wait_for("the feature level", lambda: node.call("cluster.status")["level"] >= 7)
+def add_admins(node: Node, *names: str, level: int = 9) -> None:
+    wait_for("the feature level", lambda: node.call("cluster.status")["level"] >= level)
     for name in names:
         node.muster("user", "add", name, "admin", "--directory", node.directory)
 
@@ -38,13 +41,6 @@ def warnings_of(node: Node, *words: str) -> str:
 def test_all_that_still_works_is_named(node: Node) -> None:
     add_admins(node, "ann", "eve")
     eve, folder = login_of(node, "eve"), pathlib.Path(node.directory)
-    node.muster(*login_of(node, "ann"), "api", "token", "create", "anns", "admin")
-    for name in ("kept", "ended"):
-        node.muster(*eve, "api", "token", "create", name, "admin")
-    node.muster("api", "token", "revoke", "ended")
-    usable, revoked = (json.loads(node.muster(*eve, "cluster", "token", "create", "-o", "json"))["token_id"]
-                       for _ in range(2))
-    node.muster("cluster", "token", "revoke", revoked, "--yes")
     node.muster(*eve, "cluster", "recovery-key", str(folder / "key"))
     (key,) = (one["id"] for one in node.call("cluster.key")["recovery_keys"])
     node.muster(*eve, "user", "add", "bob", "viewer", "--directory", node.directory)
@@ -55,22 +51,20 @@ def test_all_that_still_works_is_named(node: Node) -> None:
     node.muster(*eve, "sso", "enable", "--viewers", "staff")
     node.muster("sso", "enable", "--viewers", "all")
 
-    wanted = [("api_token", "kept"), ("join_token", usable), ("recovery_key", key), ("certificate", "bob"),
-              ("password", "bob"), ("password", "webonly"), ("sso_secret", "")]
+    wanted = [("recovery_key", key), ("certificate", "bob"), ("password", "bob"), ("password", "webonly"),
+              ("sso_secret", "")]
     check_equal("eve's", grants(node, "eve", "helpdesk"), wanted)
-    check_equal("ann's", grants(node, "ann"), [("api_token", "anns")])
+    check_equal("ann's", grants(node, "ann"), [])
     check_equal("of one who stays an administrator", warnings_of(node, "user", "role", "eve", "admin"), "")
     (folder / "new").mkdir()
     for words in (("role", "eve", "helpdesk"), ("add", "eve", "viewer", "--replace", "--directory", f"{folder}/new"),
                   ("remove", "eve", "--yes")):
         said = warnings_of(node, "user", *words)
-        contains(said, "muster api token revoke kept", f"muster cluster token revoke {usable}", f"recovery key {key}",
-                 "muster user add NAME viewer", "password of the user bob", "single sign-on")
+        contains(said, f"recovery key {key}", "muster user add NAME viewer", "password of the user bob",
+                 "single sign-on")
         check("last local" not in said, said)
 
     # Each remedy ends its line.
-    node.muster("api", "token", "revoke", "kept")
-    node.muster("cluster", "token", "revoke", usable, "--yes")
     node.muster("user", "add", "bob", "viewer", "--directory", str(folder / "new"))
     for name in ("bob", "webonly"):
         node.muster("user", "password", name, "--password-file", "-", secret=PASSWORD)
@@ -104,14 +98,55 @@ def test_the_last_administrator_goes_with_a_warning(node: Node) -> None:
                     [one for one in node.call("operator.list").get("operators", []) if one["role"] == "admin"], [])
 
 
-def test_tokens_are_revoked_at_a_node_without_the_list(world: World) -> None:
-    checker = Checker(world)
-    tokens = [{"name": name, "role": "admin", "created_by": f"operator {user}", "created_at_ms": 1,
-               "expires_at_ms": 2 ** 42} for name, user in (("hers", "eve"), ("other", "evelyn"))]
-    checker.run("0.6.0", ["user", "remove", "eve", "--yes", "--revoke-tokens"], answers={
-        "api.token.list": {"tokens": tokens, "freshness": FRESH}, "api.token.revoke": DONE, "operator.remove": DONE})
-    check_equal("the changes", [(method, params["name"]) for method, params in checker.node.seen[-2:]],
-                [("api.token.revoke", "hers"), ("operator.remove", "eve")])
+def create_tokens(node: Node, name: str) -> str:
+    """An API token that is named after the user, and a join token. Gives the ID of the latter."""
+    login = [] if name == "root" else login_of(node, name)
+    node.muster(*login, "api", "token", "create", name, "viewer")
+    return json.loads(node.muster(*login, "cluster", "token", "create", "-o", "json"))["token_id"]
+
+
+def tokens_of(node: Node) -> tuple[list[str], set[str]]:
+    return ([one["name"] for one in node.call("api.token.list").get("tokens", [])],
+            {one["token_id"] for one in node.call("cluster.token.list")["tokens"] if one["state"] != "revoked"})
+
+
+def test_tokens_sessions_and_invitations_end_with_the_role(node: Node) -> None:
+    add_admins(node, "ann", "dan", "eve", "evelyn", "fay")
+    join = {name: create_tokens(node, name) for name in ("root", "dan", "eve", "evelyn", "fay")}
+    for name in ("ann", "dan"):
+        node.muster("user", "password", name, "--password-file", "-", secret=PASSWORD)
+    dan = node.call("session.open", {"name": "dan", "password": PASSWORD, "origin": "192.0.2.1"})["session"]
+    code = node.call("session.invite", {"session": dan, "name": "ann"})["code"]
+    new = pathlib.Path(node.directory, "new")
+    new.mkdir()
+    node.muster("user", "add", "evelyn", "admin", "--directory", str(new))  # A renewal ends nothing.
+    for words in (("role", "dan", "operator"), ("remove", "eve", "--yes"),
+                  ("add", "fay", "viewer", "--replace", "--directory", str(new))):
+        said = warnings_of(node, "user", *words)
+        contains(said, f"revokes the API token {words[1]},")
+        check("join token" not in said, said)
+        del join[words[1]]
+        check_equal(f"after {words}", tokens_of(node), (list(join), set(join.values())))
+    with pytest.raises(RpcError, match="session"):
+        node.call_once("session.show", {"session": dan})
+    with pytest.raises(RpcError, match="password is wrong"):
+        node.call_once("session.open", {"name": "ann", "password": code, "origin": "192.0.2.1"})
+
+
+def test_the_upgrade_revokes_the_tokens_of_former_administrators(world: World, cloud: Cloud) -> None:
+    node = Node(world, "n", cloud)
+    node.environment["MUSTER_HOLD_LEVEL"] = "8"
+    node.start_alone()
+    node.muster("cluster", "init", "office")
+    add_admins(node, "ann", "eve", level=8)
+    join = {name: create_tokens(node, name) for name in ("ann", "eve")}
+    contains(warnings_of(node, "user", "remove", "eve", "--yes"), "muster api token revoke eve",
+             f"muster cluster token revoke {join['eve']}")
+    check_equal("as members of 0.8.0 have it", tokens_of(node), (list(join), set(join.values())))
+    node.stop()
+    del node.environment["MUSTER_HOLD_LEVEL"]
+    node.start()
+    wait_for("only ann's are left", lambda: tokens_of(node) == (["ann"], {join["ann"]}), ignore=PASSING)
 
 
 def test_the_destination_of_the_backups_is_named(node: Node) -> None:

@@ -80,7 +80,7 @@ def test_the_end_of_a_token(node: Node, page: Browser, script: Script) -> None:
             "token"])
     check_equal("warnings", [one["topic"] for one in node.call("cluster.status")["problems"]
                              if one["code"] == "api_token_ends"], ["api_token:day"])
-    node.muster("user", "remove", "adam", "--yes", "--revoke-tokens")
+    node.muster("user", "remove", "adam", "--yes")
     check_equal("his token, and another's", [one.call("alert.list")[0] for one in (own, script)], [401, 200])
     Script(page.address, "muster_api_" + "A" * 43).call("alert.list")
     entries = node.call("access.list", {"action": "refused"})["entries"]

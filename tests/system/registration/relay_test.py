@@ -13,7 +13,7 @@ from testenv.canary import Search, search_memory
 from testenv.cloud import SCOPES
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import record
-from testenv.page import Browser, start_web
+from testenv.page import Browser, new_script, start_web
 from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
@@ -214,7 +214,8 @@ class Relay:
                                    ("GET", "/manual/index.html", 404), ("GET", "/help", 404)):
             check_equal(path, self.relay.ask(verb, path)[0], status)
         check_equal("on the page's port", self.page.ask("POST", "/health", [], {"Authorization": secret})[0], 405)
-        check(re.search('relay_requests_total{result="denied"} [1-9]', self.page.ask("GET", "/metrics")[2]), "counted")
+        monitor = new_script(self.a, self.page.address, "prometheus", "monitor")
+        check(re.search('relay_requests_total{result="denied"} [1-9]', monitor.ask("GET", "/metrics")[2]), "counted")
 
     def guessing(self) -> None:
         """Wrong secrets are soon turned away without asking the node; the right one, from the same address, is not."""

@@ -182,7 +182,7 @@ def test_monitoring_with_a_token(world: World) -> None:
     check_equal("its search", monitor.call("records.search")[0], 403)
     check_equal("an unknown token", Script(address, "muster_api_" + "A" * 43).ask("GET", "/metrics")[0], 401)
     for host, wanted in (("localhost", 200), ("mx.example.com", 200), ("127.example.com", 421)):
-        check_equal(host, Browser(address).ask("GET", "/metrics", None, {"Host": f"{host}:8443"})[0], wanted)
+        check_equal(host, monitor.ask("GET", "/metrics", None, {"Host": f"{host}:8443"})[0], wanted)
     wait_for("status warns", lambda: gateway.send_signal(signal.SIGHUP) or warnings())
     check(other.name in warnings()[0], warnings())
     check(("page", other.name, "ending") in [(one["kind"], one["name"], one["state"]) for one in

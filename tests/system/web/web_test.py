@@ -19,7 +19,7 @@ import pytest
 
 from testenv.clock import Clock
 from testenv.cluster import Cluster, Node, World
-from testenv.page import PEOPLE, Browser, begin, make_people, password_of
+from testenv.page import PEOPLE, Browser, begin, make_people, new_script, password_of
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
@@ -95,7 +95,7 @@ def test_a_role_changes_in_an_open_session(browser: Browser, node: Node) -> None
         assert said in browser.call("operator.role", {"name": name, "role": role})[1]["message"]
     node.muster("user", "role", "adam", "admin")
     node.muster("user", "role", "vera", "helpdesk")
-    assert browser.call("cluster.status")[0] == 403
+    assert browser.call("cluster.status")[0] == 401
     assert browser.sign_in("vera")[1]["role"] == "helpdesk"
     assert "vera to helpdesk" in node.muster("audit", "list")
 
@@ -306,7 +306,8 @@ def cases(everything):
 
 def test_metrics_are_well_formed(browser: Browser, node: Node) -> None:
     check_equal("alive", browser.ask("GET", "/livez")[2], "alive\n")
-    text = browser.ask("GET", "/metrics")[2]
+    check_equal("without a token, from this host", browser.ask("GET", "/metrics")[0], 403)
+    text = new_script(node, browser.address, "prometheus", "monitor").ask("GET", "/metrics")[2]
     for line in ("muster_up 1", "muster_quorum 1", "muster_is_leader 1",
                  f'muster_member_connected{{node="{node.name}"}} 1'):
         check(line + "\n" in text, f"{line} in the metrics")

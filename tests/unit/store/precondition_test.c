@@ -247,6 +247,34 @@ static void test_shared_gap(void **state)
     }
 }
 
+/* A member that has not applied eve's removal yet still passes her requests on. */
+static void test_a_removed_user_creates_no_token(void **state)
+{
+    static const struct {
+        const char *actor;
+        uint64_t level;
+        enum refusal refusal;
+    } rows[] = {
+        {"operator eve", 9, REFUSAL_OPERATOR_UNKNOWN},
+        {"operator eve", 8, REFUSAL_NONE},
+        {"operator eve (directory)", 9, REFUSAL_NONE},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct fixture fixture;
+        struct command api = COMMAND(API_TOKEN_CREATE,
+                                     .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
+        struct command join = token_command("0123456789abcdef");
+        check_row(rows[i].actor);
+        open_at_level(&fixture, rows[i].level);
+        apply(&fixture, cluster_form_command());
+        api.stamp.actor = join.stamp.actor = slice_of(rows[i].actor);
+        CHECK_U64(fixture_apply(&fixture, api), rows[i].refusal);
+        CHECK_U64(fixture_apply(&fixture, join), rows[i].refusal);
+        fixture_close(&fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -255,6 +283,7 @@ int main(void)
         cmocka_unit_test(test_one_name_is_added_twice),
         cmocka_unit_test(test_older_members_agree),
         cmocka_unit_test(test_shared_gap),
+        cmocka_unit_test(test_a_removed_user_creates_no_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

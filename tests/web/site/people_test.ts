@@ -45,7 +45,7 @@ test('people: a user is added, gets another role, and can sign in', async () => 
   );
 });
 
-test('people: demoting an administrator names what they have created, and can revoke their API tokens', async () => {
+test('people: demoting an administrator names what they have created, and revokes their API tokens', async () => {
   await site.willChange();
   await site.call('operator.add', { name: 'eve', role: 'admin', web: 'correct horse' });
   await site.visit({ who: 'eve', at: 'people' }, async page => {
@@ -59,7 +59,7 @@ test('people: demoting an administrator names what they have created, and can re
     await page.getByRole('menuitem', { name: 'Change role' }).click();
     await page.locator('dialog select').selectOption('viewer');
     await page.getByText('The password of the user bob').waitFor();
-    await page.getByLabel('Also revoke the API tokens that this user created: from-eve').check();
+    await page.getByText('revokes the API token from-eve').waitFor();
     await page.getByRole('button', { name: 'Save' }).click();
     await page.getByRole('row', { name: 'eve Viewer' }).waitFor();
     await page.getByRole('cell', { name: 'from-eve' }).waitFor({ state: 'detached' });

@@ -3,9 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
 import { useSideReply } from '../live/reply';
-import { call } from '../wire/call';
 import { asSentence, codedWords, type Said } from '../words/coded';
 import { t } from '../words/words';
 import { Failed } from './freshness';
@@ -24,8 +22,6 @@ function Line({ said }: { said: Said }) {
 export function useGrants(name: string, role: string | null) {
   const reply = useSideReply('operator.grants', role === null ? null : { name, role });
   const { grants = [], warnings = [] } = (role !== null && !reply.isAwaited && reply.value) || {};
-  const tokens = grants.filter(one => one.kind === 'api_token').map(one => one.name);
-  const [revokes, setRevokes] = useState(false);
   return {
     off: reply.isAwaited && t('looking_at', { name }),
     shown: (
@@ -43,12 +39,6 @@ export function useGrants(name: string, role: string | null) {
             </ul>
           </>
         )}
-        {tokens.length > 0 && (
-          <label class="tick">
-            <input type="checkbox" checked={revokes} onChange={event => setRevokes(event.currentTarget.checked)} />
-            {t('api_tokens_revoke', { names: tokens.join(', ') })}
-          </label>
-        )}
         {warnings.map(said => (
           <div class="note" role="status">
             <Line said={said} />
@@ -56,10 +46,5 @@ export function useGrants(name: string, role: string | null) {
         ))}
       </>
     ),
-    revoke: async () => {
-      for (const token of revokes ? tokens : []) {
-        await call('api.token.revoke', { name: token });
-      }
-    },
   };
 }

@@ -36,10 +36,7 @@ function RoleField({ value, onValue }: { value: string; onValue: (role: string) 
 function NewRole({ of: { name, role: before }, onClose }: { of: Operator; onClose: () => void }) {
   const [role, setRole] = useState<string>(before);
   const grants = useGrants(name, role === before ? null : role);
-  const save = async () => {
-    await grants.revoke();
-    await call('operator.role', { name, role }).then(followRole);
-  };
+  const save = () => call('operator.role', { name, role }).then(followRole);
   return (
     <Dialog
       title={t('new_role_for', { name })}
@@ -126,7 +123,6 @@ function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; o
       does="operator.remove"
       off={grants.off}
       onOk={async () => {
-        await grants.revoke();
         await call('operator.remove', { name });
         onDone();
       }}

@@ -62,7 +62,7 @@ export async function findSession(): Promise<void> {
   }
 }
 
-/* The node applies a new role at once. The page begins anew, and so forgets what the former role could read. */
+/* The node applies a higher role at once. The page begins anew, and so forgets what the former role could read. */
 export async function followRole(): Promise<void> {
   if (session.value && !session.value.proxy) {
     const present = (await request('GET', 'session').catch(() => null)) as Session | null;
@@ -73,7 +73,12 @@ export async function followRole(): Promise<void> {
 }
 
 export async function signIn(name: string, password: string): Promise<void> {
+  const before = session.value;
   session.value = (await request('POST', 'session', { name, password })) as Session;
+  /* A demotion has ended the session, and the page still holds what the former role could read. */
+  if (before && before.role !== session.value.role) {
+    location.reload();
+  }
 }
 
 export async function signOut(): Promise<void> {
