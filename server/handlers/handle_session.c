@@ -198,6 +198,12 @@ struct status handle_session_open(struct call *call, const struct rpc_session_op
     if (in->name.size == 0 || in->password.size == 0) {
         return fail_as(STATUS_INVALID, CODED_SIGN_IN_INCOMPLETE());
     }
+    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
+    /* The password is not tried, so the answer does not tell whether an old one is right. */
+    if (call->daemon->store != NULL && store_is_paused(call->daemon->store)) {
+        access_note_refusal(call, "", "local", "paused");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_PAUSED());
+    }
     struct status status = count_try(call, in->name, in->origin);
     if (failed(status)) {
         return status;
@@ -205,7 +211,6 @@ struct status handle_session_open(struct call *call, const struct rpc_session_op
     /* A copy, because the directory may spell the name otherwise. */
     struct rpc_session_open *params = call->state = arena_alloc(&call->arena, 1, sizeof *params);
     *params = *in;
-    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
     /* A name that does not exist takes as long. */
     bool known = find_operator(call, in->name, &found);
     if (known && is_invited(call, in)) {

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/refusals.h"
 #include "node/names.h"
 #include "node/view_text.h"
@@ -15,6 +16,7 @@
 #include "store/alerts.h"
 #include "store/archive.h"
 #include "store/command.h"
+#include "store/directory.h"
 #include "store/entry.h"
 #include "store/mailbox.h"
 #include "store/retention_view.h"
@@ -34,6 +36,15 @@ struct status restore_pause_check(struct store *store, enum rpc_method method)
         if (method == refused_methods[i] && store_is_paused(store)) {
             return fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED());
         }
+    }
+    return OK;
+}
+
+struct status restore_pause_admit(struct store *store, const char *actor, enum rpc_method method)
+{
+    if (store != NULL && slice_begins(slice_of(actor), "operator ") &&
+        !rpc_role_allows(RPC_ROLE_FEED, method) && store_is_paused(store)) {
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_PAUSED());
     }
     return OK;
 }
@@ -139,11 +150,21 @@ static struct status add_access(struct settings *settings)
         names = join_name(settings->arena, names, entries[i].access.name);
     }
     add(settings, "appliances", names);
+    struct slice admins = {0};
     names = (struct slice){0};
     for (size_t i = 0; i < users.count; i++) {
-        names = join_name(settings->arena, names, ((struct operator_view *)users.items)[i].name);
+        const struct operator_view *user = (const struct operator_view *)users.items + i;
+        names = join_name(settings->arena, names, user->name);
+        if (user->role == ROLE_ADMIN) {
+            admins = join_name(settings->arena, admins, user->name);
+        }
     }
     add(settings, "users", names);
+    add(settings, "administrators", admins);
+    struct directory_view directory;
+    if (!failed(store_directory(settings->store, settings->arena, &directory))) {
+        add(settings, "directory", directory.place.urls);
+    }
     return OK;
 }
 

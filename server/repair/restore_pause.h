@@ -9,7 +9,9 @@
  *   the deleter                 makes plans, and deletes nothing; the snapshot's confirmations are void
  *   cases and verdicts          wait, as after `export disable`
  *   the relay, and actions      are refused
- *   API tokens, proxy users     are refused: their secrets may have been revoked since
+ *   users and API tokens        are refused: they may have been removed, or their secrets changed, since
+ *
+ * That leaves the members, and the UNIX accounts at a node's socket, which no snapshot brings back.
  *
  * Logs are stored and searched as ever, and every setting can be changed. The registration is still watched, because
  * the administrator needs to know what became of it.
@@ -27,6 +29,11 @@
 
 /* STATUS_REFUSED if the cluster is paused, and the method would end that for one part. */
 MUST_USE struct status restore_pause_check(struct store *store, enum rpc_method method);
+
+/* STATUS_UNAUTHORIZED if the cluster is paused, and the actor is a user. What a feed may call is not refused, because
+ * a feed may have the certificate of any user who may submit records. */
+MUST_USE struct status restore_pause_admit(struct store *store, const char *actor,
+                                           enum rpc_method method);
 
 /* What takes effect when the pause ends: a list of struct rpc_resumed_setting. */
 MUST_USE struct status restore_pause_settings(struct store *store, struct arena *arena,

@@ -282,12 +282,18 @@ static struct status refuse_role(const struct call *call)
 
 static struct status check_and_route(struct call *call)
 {
-    if (!rpc_role_allows(call->caller.role, (enum rpc_method)(call->row - rpc_methods)) &&
-        !is_own_password(call)) {
+    const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    if (!rpc_role_allows(call->caller.role, method) && !is_own_password(call)) {
         tell_denied(call);
         return refuse_role(call);
     }
-    const struct status status = read_options(call);
+    struct status status = restore_pause_admit(call->daemon->store, call->caller.actor, method);
+    if (failed(status)) {
+        access_note_refusal(call, call->caller.actor,
+                            call->options.session.size > 0 ? "local" : "certificate", "paused");
+        return status;
+    }
+    status = read_options(call);
     if (failed(status)) {
         return status;
     }

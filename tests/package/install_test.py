@@ -122,13 +122,13 @@ def lose_all(site: Site, key: str, roots: list[str]) -> None:
     shutil.copytree(vault.root / "srv/muster/backup-hq/copies/muster-pieces", first.root / "root/muster-pieces")
     first.run("umask 077; cat >/root/muster-recovery.key", key)
     check_equal("commands to come back", site.type(RESTORE), 1)
-    for mid in (1, 2):
-        check_equal("what came back",
-                    find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
     check_equal("copies", len(vault.run("ls /srv/muster/*/copies/*.snapshot").split()), len(copies) + 1)
     vault.run("sha256sum --check", sums)
     take_key(first)
     site.type([("mx1", "muster cluster resume")] + MORE_HOSTS)
+    for mid in (1, 2):
+        check_equal("what came back",
+                    find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
     site.find("mx1", "mx2", 3)
     site.wait_healthy()
 

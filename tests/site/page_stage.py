@@ -23,7 +23,7 @@ from testenv import dovecot
 from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
-from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.cluster import STEADY, Cluster, Node, World
 from testenv.graph import CLIENT, TENANT, TRIAL_MAILBOX, Graph
 from testenv.nights import flip
 from testenv.page import begin
@@ -162,15 +162,6 @@ class Stage:
         self.node.muster("backup", "status", str(older), expect=1)
         self.node.muster("backup", "save", str(folder))
         return sorted(one.name for one in folder.glob("*.snapshot"))
-
-    def restore(self, path: str) -> None:
-        self.node.stop()
-        shutil.rmtree(self.node.data)
-        pathlib.Path(self.node.data).mkdir()
-        self.node.start_alone()
-        self.node.muster("snapshot", "restore", path, "--recovery-key-file", f"{path}.key", "--yes")
-        wait_for("the node is paused", lambda: self.call("cluster.resume", {"trial": True})["was_paused"], 60, PASSING)
-        self._wait_for_page()
 
     def enable_directory(self, viewers: str) -> None:
         slapd, group = Slapd(self.world), f"cn={viewers},{BASE}"

@@ -195,7 +195,7 @@ test('Japanese: the English page keeps the node’s sentence, and names its butt
 test('Japanese: refusals are worded by their word, their name, or their number', async () => {
   const rows = [
     [1027, '[registration_exists] The cluster is registered.', /^クラスタは登録済みか[^a-z]*「登録解除」[^a-z]*$/],
-    [1000, '[paused] the cluster is paused since a restore', /^復元後のため[^a-z]*「確認して再開…」[^a-z]*$/],
+    [1000, '[paused] the cluster is paused since a restore', /^復元後のため.*muster cluster resume/],
     [1000, 'any words', /^アジア太平洋のサーバでは[^a-z]*「リレー」[^a-z]*$/, ['region_unsupported', 'APJC']],
     [4, 'any words', /^この操作には管理者の権限が[^a-z]*$/, ['role_needed', 'registration.enable', 'admin', 'user ']],
     [

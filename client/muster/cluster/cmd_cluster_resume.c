@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "catalogue/safeguards.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -18,9 +19,9 @@
 
 static bool is_way_in(const struct rpc_resumed_setting *setting)
 {
-    return (slice_equal(setting->name, slice_of("api_tokens")) && setting->value.size > 0) ||
-           (slice_equal(setting->name, slice_of("proxy")) &&
-            slice_equal(setting->value, slice_of("enabled")));
+    static const char *const ways[] = {"users", "directory", "api_tokens", "proxy"};
+    return texts_have(ways, sizeof ways / sizeof ways[0], setting->name) &&
+           setting->value.size > 0 && !slice_equal(setting->value, slice_of("disabled"));
 }
 
 void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out)
@@ -65,8 +66,9 @@ static int run_resume(struct cli *cli)
         }
         print_unfetched(cli);
         if (!cli_confirm(cli, &exit_code,
-                         "The export, the relay, the archive, actions at gateways and deleting go "
-                         "on. What is sent or deleted cannot be taken back. Do not resume a "
+                         "Users and tokens are admitted again. The export, the relay, the archive, "
+                         "actions at gateways and deleting go on. What is sent or deleted cannot "
+                         "be taken back. Do not resume a "
                          "rehearsal, or while the original cluster still runs.")) {
             return exit_code;
         }

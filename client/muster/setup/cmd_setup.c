@@ -191,7 +191,7 @@ static void print_advice(struct setup *setup)
     if (setup->has_restored) {
         (void)printf(
             "\nThe cluster is back, and stores logs. Until you have checked its settings, it\n"
-            "exports, archives and deletes nothing.\n"
+            "admits no user, and exports, archives and deletes nothing.\n"
             "Unless this is a rehearsal, run next: muster cluster resume\n");
     }
 }

@@ -19,7 +19,7 @@ extern const struct codec rpc_resume_codec;
 
 struct rpc_resumed_setting {
     /* export, export_pending, export_only, export_omitted, archive, archive_prefix, archive_days, mail_days,
-     * blocked_days, web_days, appliances, users, api_tokens, proxy or recovery_keys. */
+     * blocked_days, web_days, appliances, users, administrators, directory, api_tokens, proxy or recovery_keys. */
     struct slice name;
     /* Empty for a list without names. */
     struct slice value;

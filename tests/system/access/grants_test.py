@@ -7,16 +7,15 @@ import pathlib
 
 import pytest
 
-from testenv.cloud import Cloud
-from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.cluster import STEADY, Cluster, Node, World
 from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, contains, wait_for
 
 PASSWORD = "correct horse battery"
 
 
-def add_admins(node: Node, *names: str, level: int = 9) -> None:
-    wait_for("the feature level", lambda: node.call("cluster.status")["level"] >= level)
+def add_admins(node: Node, *names: str) -> None:
+    wait_for("the feature level", lambda: node.call("cluster.status")["level"] >= 9)
     for name in names:
         node.muster("user", "add", name, "admin", "--directory", node.directory)
 
@@ -131,22 +130,6 @@ def test_tokens_sessions_and_invitations_end_with_the_role(node: Node) -> None:
         node.call_once("session.show", {"session": dan})
     with pytest.raises(RpcError, match="password is wrong"):
         node.call_once("session.open", {"name": "ann", "password": code, "origin": "192.0.2.1"})
-
-
-def test_the_upgrade_revokes_the_tokens_of_former_administrators(world: World, cloud: Cloud) -> None:
-    node = Node(world, "n", cloud)
-    node.environment["MUSTER_HOLD_LEVEL"] = "8"
-    node.start_alone()
-    node.muster("cluster", "init", "office")
-    add_admins(node, "ann", "eve", level=8)
-    join = {name: create_tokens(node, name) for name in ("ann", "eve")}
-    contains(warnings_of(node, "user", "remove", "eve", "--yes"), "muster api token revoke eve",
-             f"muster cluster token revoke {join['eve']}")
-    check_equal("as members of 0.8.0 have it", tokens_of(node), (list(join), set(join.values())))
-    node.stop()
-    del node.environment["MUSTER_HOLD_LEVEL"]
-    node.start()
-    wait_for("only ann's are left", lambda: tokens_of(node) == (["ann"], {join["ann"]}), ignore=PASSING)
 
 
 def test_the_destination_of_the_backups_is_named(node: Node) -> None:

@@ -8,8 +8,10 @@ import pytest
 
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.page import Browser, Proxied, Script, begin, make_people, new_script
-from testenv.wait import check, check_equal, wait_for
+from testenv.feed import run
+from testenv.log_lines import bare_lines, stamped
+from testenv.page import Browser, Proxied, Script, begin, make_people, new_script, password_of
+from testenv.wait import check, check_equal, contains, wait_for
 
 
 @pytest.fixture
@@ -99,8 +101,10 @@ def test_use_on_a_follower_is_known_everywhere(world: World) -> None:
              [one["name"] for one in leader.call("api.token.list")["tokens"] if one.get("used_at_ms")] == ["used"])
 
 
-def test_restored_secrets_wait_for_the_resume(world: World, cloud: Cloud, node: Node, script: Script) -> None:
+def test_restored_users_and_secrets_wait_for_the_resume(world: World, cloud: Cloud, node: Node, script: Script) -> None:
     secret = node.muster("proxy", "enable", "--viewers", "soc").strip()
+    make_people(node)
+    node.muster("user", "add", "logs", "feed", "--directory", node.directory)
     path, key = f"{world.directory}/backup", f"{world.directory}/key"
     node.muster("cluster", "recovery-key", key)
     node.muster("snapshot", "save", path)
@@ -113,5 +117,25 @@ def test_restored_secrets_wait_for_the_resume(world: World, cloud: Cloud, node: 
     wait_for("the pause", lambda: fresh.call("cluster.resume", {"trial": True}).get("was_paused"), 60, PASSING)
     callers = (Script(address, script.token), Proxied(address, secret, "ann", "soc"))
     wait_for("refusals", lambda: all(one.call("alert.list")[1].get("name") == "refusal.paused" for one in callers))
+    browser = Browser(address)
+    for password in (password_of("adam"), "a wrong one"):
+        status, answer = browser.sign_in("adam", password)
+        check_equal("signing in", (status, answer["name"]), (403, "refusal.paused"))
+
+    def login_of(name: str) -> list[str]:
+        return ["--address", fresh.settings["rpc_listen"], "--certificate", f"{node.directory}/{name}.crt",
+                "--key", f"{node.directory}/{name}.key"]
+    for words in (("records", "search"), ("cluster", "resume", "--yes")):
+        code, _, err = world.muster(fresh, *login_of("adam"), *words)
+        check(code != 0 and "until root on a member" in err, f"{words}: {err}")
+    for mid, name in enumerate(("logs", "oscar"), 1):
+        fed = run(world, "muster-feed", *login_of(name), "--serial", "FED", "--timezone", "UTC", "-",
+                  text=stamped(time.time() - 60, bare_lines(mid)))
+        check_equal(f"the feed of {name}: {fed.stderr}", fed.returncode, 0)
+    check_equal("what feeds have stored meanwhile",
+                len(fresh.call("records.search", {"key": "query", "value": "appliance:FED"})["records"]), 2)
+    contains(" ".join(fresh.muster("cluster", "resume", expect=2).split()), "users adam, ", "administrators adam ")
     fresh.muster("cluster", "resume", "--yes")
     check_equal("afterwards", [one.call("alert.list")[0] for one in callers], [200, 200])
+    check_equal("signing in afterwards", browser.sign_in("adam")[0], 200)
+    fresh.muster(*login_of("adam"), "records", "search")

@@ -459,7 +459,6 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     contains(host.attempt("muster setup --yes").stdout, "nothing to change", "of 20.0 GiB")
     contains(host.run("muster setup --store-size 16384 --yes", expect=USAGE), "only raises")
     check_ready(host, 'store_size_max_mib = "20480"')
-    check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])
     check_equal("the last backup's host", ask(host, "status")["backup"]["node"], "mx2")
     host.run("muster snapshot verify /var/backups/muster/*.snapshot --recovery-key-file /root/muster-recovery.key")
     contains(host.run(f"muster setup --restore {files} --yes", expect=REFUSED), "already in the cluster hq")
@@ -470,7 +469,9 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
         return [one["what"] for one in ask(host, "status")["problems"] if one["code"] == "logs_after_leaving"]
     send_message(host.address, "esa2", 2, "second@example.org")
     wait_for("its feed is known", lambda: '"mx2:' in host.run("muster appliance list -o json"), 60)
-    text = host.run("muster cluster resume --yes >/dev/null 2>&1; muster cluster leave --yes")
+    host.run("muster cluster resume --yes")
+    check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])
+    text = host.run("muster cluster leave --yes")
     check("esa2 sends mail_logs to mx2:" in text and "esa1" not in text, text)
     contains(host.run("muster snapshot copied /root/backup --to tape", expect=REFUSED), "another cluster")
     send_message(host.address, "esa1", 3, "third@example.org")

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "store/command.h"
 #include "store/gaps.h"
+#include "store/web_access.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
@@ -275,6 +276,29 @@ static void test_a_removed_user_creates_no_token(void **state)
     }
 }
 
+static void test_level_9_revokes_the_tokens_of_removed_users(void **state)
+{
+    struct fixture fixture;
+    struct codec_list tokens;
+    struct command create =
+        COMMAND(API_TOKEN_CREATE, .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
+    (void)state;
+    open_at_level(&fixture, 8);
+    apply(&fixture,
+          (struct command)COMMAND(OPERATOR_PUT, .operator_put = {TEXT("eve"), ROLE_ADMIN, HASH}));
+    create.stamp.actor = slice_of("operator eve");
+    apply(&fixture, create);
+    apply(&fixture, (struct command)COMMAND(OPERATOR_REMOVE, .operator_remove = {TEXT("eve")}));
+    CHECK_OK(store_api_tokens(fixture.store, &fixture.arena, &tokens));
+    CHECK_U64(tokens.count, 1); /* As on a member of 0.8.0. */
+    apply(&fixture,
+          (struct command)COMMAND(MEMBER_SET, .member_set = {.node_id = NODE_A, .level = 9}));
+    apply(&fixture, (struct command)COMMAND(LEVEL_RAISE, .level_raise = {9}));
+    CHECK_OK(store_api_tokens(fixture.store, &fixture.arena, &tokens));
+    CHECK_U64(tokens.count, 0);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -283,6 +307,7 @@ int main(void)
         cmocka_unit_test(test_one_name_is_added_twice),
         cmocka_unit_test(test_older_members_agree),
         cmocka_unit_test(test_shared_gap),
+        cmocka_unit_test(test_level_9_revokes_the_tokens_of_removed_users),
         cmocka_unit_test(test_a_removed_user_creates_no_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

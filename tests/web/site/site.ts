@@ -101,10 +101,6 @@ class Site {
   join = (name: string, token: string) => this.send<null>('join', name, token);
   backUp = () => this.send<string>('back_up');
   saveNights = () => this.send<[string, string]>('save_nights');
-  async restore(backup: string): Promise<void> {
-    await this.closeTabs();
-    await this.send('restore', backup);
-  }
   enableDirectory = (viewers: string) => this.send<null>('enable_directory', viewers);
   /* Both start Dovecot with these reports. The second also connects it, and waits until they are collected. */
   startMailbox = (reports: string[]) =>

@@ -16,7 +16,6 @@ import { problemWords } from '../words/trouble';
 import { t, word } from '../words/words';
 import { backupText } from './backup';
 import { exportState } from './export';
-import { Resume } from './resume';
 
 const ALERTS_LEVEL = 4;
 
@@ -56,7 +55,6 @@ function ProblemNote({ problem }: { problem: Problem }) {
       </details>
       {label && <a href={address('system', tab)}>{t(label)}</a>}
       <CodeLink family="problem" code={problem.code} />
-      {problem.topic === 'restored' && <Resume />}
     </div>
   );
 }
