@@ -13,6 +13,7 @@ import sys
 
 from testenv.cluster import World
 from testenv.hosts import find_on_page, send_message
+from testenv.slapd import make_certificate
 from testenv.wait import Failure, check, check_equal, wait_for
 from package_test import Machine
 from testenv.network import Network
@@ -45,11 +46,15 @@ class Site:
         self.world = world
         self.network = Network(world, ["mx1", "mx2", "mx3", "mx4"])
         self.machines: dict[str, Machine] = {}
+        self.relay_certificate = pathlib.Path(
+            make_certificate(world.directory, "relay", "-addext", "subjectAltName=DNS:relay.example.com"))
 
     def install(self, number: int, root: str) -> None:
         machine = self.machines[f"mx{number}"] = Machine(self.world, root, number, self.network)
         machine.run("apt-get install -qy /new.deb; ! systemctl is-active musterd")
         machine.run(f"echo {self.network.address('mx4')} vault relay.example.com >>/etc/hosts")
+        machine.run("cat >/usr/local/share/ca-certificates/relay.crt; update-ca-certificates",
+                    self.relay_certificate.read_text())
         print(f"{machine.name} runs Debian {machine.run('cat /etc/debian_version')}", end="", flush=True)
 
     def start_vault(self, root: str) -> Machine:
@@ -60,6 +65,10 @@ class Site:
         vault.run("cat >>/etc/ssh/sshd_config", re.search(r"^Match User .*?(?=^```)", guide, re.M | re.S)[0])
         vault.run("cat >>/etc/exim4/update-exim4.conf.conf",
                   "dc_local_interfaces='0.0.0.0'\ndc_other_hostnames='example.com'\ndc_minimaldns='true'\n")
+        for kind in ("crt", "key"):
+            vault.run(f"cat >/etc/exim4/exim.{kind}; chmod 644 /etc/exim4/exim.{kind}",
+                      self.relay_certificate.with_suffix(f".{kind}").read_text())
+        vault.run("echo 'MAIN_TLS_ENABLE = yes' >/etc/exim4/exim4.conf.localmacros")
         vault.run("systemctl unmask ssh exim4; systemctl start ssh exim4")
         return vault
 

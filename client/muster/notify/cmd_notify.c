@@ -50,6 +50,9 @@
 /* How long the report of a watching notifier counts: a look, and an attempt that times out. */
 #define REPORT_LASTS_MS 90000U
 
+/* A relay that hangs must not hold up the first look for long. */
+#define TLS_CHECK_MS 10000U
+
 /* Greylisting has ended by then. */
 #define DEFERRAL_ALARM_MS UINT64_C(3600000)
 
@@ -79,6 +82,7 @@ struct notifier {
     struct rpc_cluster_status status; /* Of this look; without a leader if none answered. */
     bool
         has_restarted; /* Its options may have been corrected, so a failed channel is tried at once. */
+    bool has_checked_relay;
 
     /* The open alerts, asked for again only after a change: each question is a line of the access log. */
     struct arena alerts_arena;
@@ -527,6 +531,18 @@ static bool has_untried_settings(const struct notifier *notifier, const struct n
     return written_ms > mail->sent_ms && written_ms + NOTICE_SETTINGS_NEW_MS > now_ms;
 }
 
+/* A relay without trusted TLS becomes a problem of `muster status` before a notice fails. */
+static void check_relay(struct notifier *notifier, struct notices *mail, uint64_t now_ms)
+{
+    struct cli *cli = notifier->cli;
+    const struct status status = notice_smtp_check_tls(cli_value(cli, "--smtp"), TLS_CHECK_MS);
+    notifier->has_checked_relay = true;
+    if (failed(status)) {
+        mail->failed_ms = now_ms;
+        mail->reason = slice_of(output_safe(&cli->arena, slice_of(status.message)));
+    }
+}
+
 static struct status report(struct notifier *notifier, enum notice_channel channel,
                             struct notices *notices, struct notices_look look)
 {
@@ -564,6 +580,8 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
     }
     if (due.count > 0) {
         status = send_due(notifier, channel, notices, &look, due);
+    } else if (channel == NOTICE_MAIL && notices->failed_ms == 0 && !notifier->has_checked_relay) {
+        check_relay(notifier, notices, look.now_ms);
     }
     tell_node(notifier, channel, notices, look.now_ms);
     return status;

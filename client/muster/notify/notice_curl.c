@@ -31,6 +31,24 @@ static struct status load_curl(struct curl_library *out)
     return good ? OK : fail(STATUS_IO, "libcurl.so.4 cannot be loaded");
 }
 
+bool notice_curl_is_local(const char *url, const char *scheme)
+{
+    static const char *const hosts[] = {"127.0.0.1", "[::1]", "localhost"};
+    if (strncmp(url, scheme, strlen(scheme)) != 0) {
+        return false;
+    }
+    const char *host = url + strlen(scheme);
+    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+        const size_t size = strlen(hosts[i]);
+        if (strncmp(host, hosts[i], size) == 0) {
+            const char *rest = host + size;
+            rest += *rest == ':' ? 1 + strspn(rest + 1, "0123456789") : 0;
+            return *rest == '/' || *rest == '\0';
+        }
+    }
+    return false;
+}
+
 struct status notice_curl_open(const char *url, uint64_t patience_ms, struct curl_library *curl,
                                CURL **easy)
 {

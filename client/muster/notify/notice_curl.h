@@ -25,6 +25,10 @@ struct curl_library {
 #undef ROW
 };
 
+/* Whether the URL has this scheme and names this host, with nothing between the host and the path but a port. Only
+ * such a URL may get a notice without verified TLS. No name is resolved, because DNS could be forged. */
+bool notice_curl_is_local(const char *url, const char *scheme);
+
 /* A transfer to `url` that trusts the CAs in $SSL_CERT_FILE, too. The caller cleans `*easy` up, unless this fails. */
 MUST_USE struct status notice_curl_open(const char *url, uint64_t patience_ms,
                                         struct curl_library *curl, CURL **easy);

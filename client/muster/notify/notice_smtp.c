@@ -64,10 +64,11 @@ static bool read_relay(struct slice given, struct relay *out)
     if (form->beginning[0] == '\0' && port == forms[0].port) {
         form = &forms[0];
     }
-    out->needs_trust = form->needs_trust;
+    const int url_size =
+        snprintf(out->url, sizeof out->url, "%s://%.*s:%lu", form->scheme, (int)size, host, port);
+    out->needs_trust = form->needs_trust || !notice_curl_is_local(out->url, "smtp://");
     return size > 0 && *end == '\0' && port > 0 && port <= UINT16_MAX &&
-           snprintf(out->url, sizeof out->url, "%s://%.*s:%lu", form->scheme, (int)size, host,
-                    port) < (int)sizeof out->url;
+           url_size < (int)sizeof out->url;
 }
 
 bool notice_smtp_is_relay(struct slice text)
@@ -308,6 +309,9 @@ static struct status explain(CURLcode code, const char *error, const char *reply
     if (code == CURLE_USE_SSL_FAILED) {
         return fail(STATUS_IO, "the relay does not offer STARTTLS");
     }
+    if (code == CURLE_PEER_FAILED_VERIFICATION) {
+        return fail(STATUS_IO, "the relay's certificate is not trusted: %s", error);
+    }
     if (reply[0] != '\0') {
         return fail(code == CURLE_OK ? STATUS_REFUSED : STATUS_IO, "the relay %s: %s",
                     code == CURLE_OK ? "refused a recipient" : "answered", reply);
@@ -360,7 +364,7 @@ static struct status perform(struct transfer *transfer, const struct notice_smtp
 }
 
 /* The URL's path is the name in EHLO. Strict relays want one with a domain, which libcurl would cut off. */
-static void name_host(struct transfer *transfer)
+static void name_host(struct transfer *transfer, const char *domain)
 {
     char host[HOST_NAME_MAX + 1] = "";
     char *url = transfer->relay.url;
@@ -369,8 +373,7 @@ static void name_host(struct transfer *transfer)
     host[strspn(host, ALPHANUMERIC ".-")] = '\0';
     const bool has_domain = strchr(host, '.') != NULL;
     (void)snprintf(url + size, sizeof transfer->relay.url - size, "/%s%s%.253s", host,
-                   has_domain ? "" : ".",
-                   has_domain ? "" : strchr(transfer->from.items[0].data, '@') + 1);
+                   has_domain ? "" : ".", has_domain ? "" : domain);
 }
 
 struct status notice_smtp_send(const struct notice_smtp *mail)
@@ -395,11 +398,39 @@ struct status notice_smtp_send(const struct notice_smtp *mail)
     struct status status =
         slice_of(mail->login_path).size > 0 ? read_login(mail->login_path, &transfer.login) : OK;
     if (!failed(status)) {
-        name_host(&transfer);
+        name_host(&transfer, strchr(transfer.from.items[0].data, '@') + 1);
         compose(mail, from, &transfer);
         status = perform(&transfer, mail);
     }
     secret_wipe_buffer(&transfer.login);
     buffer_release(&transfer.message);
     return status;
+}
+
+struct status notice_smtp_check_tls(struct slice relay, uint64_t patience_ms)
+{
+    struct transfer transfer = {0};
+    char error[CURL_ERROR_SIZE] = "";
+    struct curl_library curl;
+    CURL *easy = NULL;
+    if (!read_relay(relay, &transfer.relay) || !transfer.relay.needs_trust) {
+        return OK;
+    }
+    name_host(&transfer, "localdomain");
+    const struct status status = notice_curl_open(transfer.relay.url, patience_ms, &curl, &easy);
+    if (failed(status)) {
+        return status;
+    }
+    const bool is_ready = set_security(&curl, easy, &transfer) &&
+                          curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, error) == CURLE_OK &&
+                          curl.easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
+                          curl.easy_setopt(easy, CURLOPT_CUSTOMREQUEST, "NOOP") == CURLE_OK &&
+                          curl.easy_setopt(easy, CURLOPT_NOBODY, 1L) == CURLE_OK;
+    const CURLcode code = is_ready ? curl.easy_perform(easy) : CURLE_FAILED_INIT;
+    curl.easy_cleanup(easy);
+    typed_text_blank(error, strlen(error));
+    const bool is_tls_failure = code == CURLE_USE_SSL_FAILED || code == CURLE_SSL_CONNECT_ERROR ||
+                                code == CURLE_PEER_FAILED_VERIFICATION ||
+                                code == CURLE_SSL_CACERT_BADFILE;
+    return is_tls_failure ? explain(code, error, "") : OK;
 }

@@ -1,11 +1,12 @@
 /*
  * Handing a notice to a mail relay.
  *
- *     HOST[:25], smtp://HOST[:25]   STARTTLS if it works, with any certificate, as between mail servers (RFC 7435)
- *     starttls://HOST[:587]         STARTTLS, with a trusted certificate for HOST
+ *     HOST[:25], smtp://HOST[:25]   STARTTLS, with a trusted certificate for HOST
+ *     starttls://HOST[:587]         the same
  *     smtps://HOST[:465], HOST:465  TLS from the start, with such a certificate
  *
- * A password is sent only to a relay with such a certificate, whatever the form.
+ * The first form has one exception. If HOST is this host and no password is sent, STARTTLS is used if it works, with
+ * any certificate.
  *
  * The login uses PLAIN or LOGIN. If the relay rejects one recipient, the others still get the notice. A deferred
  * recipient is tried again for a day, with a warning after an hour.
@@ -51,5 +52,9 @@ size_t notice_smtp_count_addresses(struct slice list);
 /* A failure has the relay's reply.
  * STATUS_REFUSED: it was delivered, but not to all recipients. */
 MUST_USE struct status notice_smtp_send(const struct notice_smtp *mail);
+
+/* Greet a relay on another host, and send no mail. Fails only if TLS cannot be set up and verified, which no later
+ * attempt would mend. A relay that does not answer is left to the next notice. */
+MUST_USE struct status notice_smtp_check_tls(struct slice relay, uint64_t patience_ms);
 
 #endif

@@ -19,22 +19,6 @@
 /* So many bytes in a row that a reason shares with the URL's path may be part of the secret. */
 #define SECRET_RUN_SIZE 6U
 
-/* Whether it is http to this machine, with nothing between the host and the path but a port. */
-static bool is_local(const char *url)
-{
-    static const char *const beginnings[] = {"http://127.0.0.1", "http://[::1]",
-                                             "http://localhost"};
-    for (size_t i = 0; i < sizeof beginnings / sizeof beginnings[0]; i++) {
-        const size_t size = strlen(beginnings[i]);
-        if (strncmp(url, beginnings[i], size) == 0) {
-            const char *rest = url + size;
-            rest += *rest == ':' ? 1 + strspn(rest + 1, "0123456789") : 0;
-            return *rest == '/' || *rest == '\0';
-        }
-    }
-    return false;
-}
-
 /* As a C string. The path stands in no error either: somebody may have given the URL in its place. */
 static struct status read_url(const char *path, struct buffer *url)
 {
@@ -48,7 +32,8 @@ static struct status read_url(const char *path, struct buffer *url)
     }
     buffer_append(url, "", 1);
     return strcspn(url->data, " \t\n") == url->size - 1 &&
-                   (strncmp(url->data, "https://", 8) == 0 || is_local(url->data))
+                   (strncmp(url->data, "https://", 8) == 0 ||
+                    notice_curl_is_local(url->data, "http://"))
                ? OK
                : fail(STATUS_INVALID, "its file must hold one URL: https, or http to this machine");
 }
@@ -117,7 +102,8 @@ static struct status post(const char *url, struct slice json, uint64_t patience_
         return status;
     }
     const bool is_ready =
-        (!is_local(url) || curl.easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK) &&
+        (!notice_curl_is_local(url, "http://") ||
+         curl.easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK) &&
         curl.easy_setopt(easy, CURLOPT_HTTPHEADER, &headers) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_USERAGENT, "muster") == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_POSTFIELDS, json.data) == CURLE_OK &&

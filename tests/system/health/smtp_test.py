@@ -34,13 +34,13 @@ CLONE_NEWNET = 0x40000000
 class Relay:
     """It knows nobody called `gone`, and takes no mail with SPAM in it."""
 
-    def __init__(self, world: World, port: int = 0, **options: Any) -> None:
+    def __init__(self, world: World, port: int = 0, host: str = "127.0.0.1", **options: Any) -> None:
         self.mails: list[tuple[Envelope, bool]] = []  # And whether it came over TLS.
         self.logins: list[LoginPassword] = []
         self.greylisted: set[str] = set()
-        port = port or world.free_port()
-        self.address = f"127.0.0.1:{port}"
-        server = Controller(self, "127.0.0.1", port, server_hostname="relay.test", ready_timeout=30 * PATIENCE,
+        port = port or world.free_port(host)
+        self.address = f"{host}:{port}"
+        server = Controller(self, host, port, server_hostname="relay.test", ready_timeout=30 * PATIENCE,
                             authenticator=self.authenticate, **options)
         server.start()
         world.cleanups.append(server.stop)
@@ -67,8 +67,8 @@ class Relay:
 @pytest.fixture
 def tls(world: World) -> ssl.SSLContext:
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", "/CN=relay", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "relay.key", "-out",
-                    "relay.pem"], cwd=world.directory, check=True, capture_output=True)
+                    "-subj", "/CN=relay", "-addext", "subjectAltName=IP:127.0.0.1,IP:127.0.0.2", "-keyout",
+                    "relay.key", "-out", "relay.pem"], cwd=world.directory, check=True, capture_output=True)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(f"{world.directory}/relay.pem", f"{world.directory}/relay.key")
     return context
@@ -144,14 +144,15 @@ def test_a_deferred_recipient_gets_the_notice_later(world: World, node: Node) ->
     check_equal("a warning afterwards", "recipients" in node.muster("status"), False)
 
 
-def test_the_manuals_weekly_report(world: World, node: Node) -> None:
-    relay = Relay(world)
+def test_the_manuals_weekly_report(world: World, node: Node, tls: ssl.SSLContext) -> None:
+    relay = Relay(world, tls_context=tls)
     Feed(node).mail("A", bare_lines(1), time.time() - 3600)
     guide = pathlib.Path(__file__).parents[3] / "docs/guides/notices.md"
     (script,) = re.findall(r"^#!/bin/sh\n.*?(?=^```)", guide.read_text(), re.M | re.S)
     path = f"{os.path.dirname(world.program('muster'))}:{os.defpath}"
     subprocess.run(["sh", "-c", script.replace("relay.example.com", relay.address)], check=True,
-                   env={**world.environment(), "PATH": path, "MUSTER_SOCKET": node.socket, "no_proxy": "*"})
+                   env={**world.environment(), "PATH": path, "MUSTER_SOCKET": node.socket, "no_proxy": "*",
+                        "CURL_CA_BUNDLE": f"{world.directory}/relay.pem"})
     ((envelope, _),) = relay.mails
     mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
     check_equal("its head", (envelope.rcpt_tos, mail["Subject"]), (["ops@example.com"], "Weekly mail report"))
@@ -180,6 +181,34 @@ def test_tls(world: World, tls: ssl.SSLContext) -> None:
         c.run("an unknown CA", sending(url), code=1, err=["certificate"])
         c.run("a trusted one", sending(url), environment=trusting)
     check_equal("over TLS", [is_secure for _, is_secure in starting.mails + wrapped.mails], [True] * 3)
+
+
+def test_another_host_needs_verified_tls(world: World, tls: ssl.SSLContext) -> None:
+    """muster takes only 127.0.0.1 for this host."""
+    c, trusting = Checker(world), {"SSL_CERT_FILE": f"{world.directory}/relay.pem"}
+    plain, relay = Relay(world, host="127.0.0.2"), Relay(world, host="127.0.0.2", tls_context=tls)
+    misnamed = Relay(world, host="127.0.0.3", tls_context=tls)
+    for form in ("", "smtp://"):
+        c.run("no TLS", sending(form + plain.address), code=1, err=["does not offer STARTTLS"])
+    c.run("an unknown CA", sending(relay.address), code=1, err=["certificate is not trusted"])
+    c.run("another name", sending(misnamed.address), code=1, err=["certificate is not trusted"], environment=trusting)
+    c.run("a trusted one", sending(relay.address), environment=trusting)
+    check_equal("over TLS", [is_secure for _, is_secure in plain.mails + misnamed.mails + relay.mails], [True])
+
+
+def test_status_names_a_relay_before_a_notice_fails(world: World, node: Node, tls: ssl.SSLContext) -> None:
+    """No problem lasts for the delay, so no notice is due."""
+    plain, relay = Relay(world, host="127.0.0.2"), Relay(world, host="127.0.0.2", tls_context=tls)
+
+    def status_after_look(name: str, address: str, **environment: str) -> str:
+        subprocess.run([world.program("muster"), "notify", "once", "--delay=1d", "--mail=ops@example.com",
+                        f"--state-file={world.directory}/{name}", f"--smtp={address}", f"--socket={node.socket}"],
+                       env={**world.environment(), **environment}, check=True)
+        return " ".join(node.muster("status").split())
+    contains(status_after_look("plain", plain.address), "does not offer STARTTLS")
+    contains(status_after_look("unknown", relay.address), "certificate is not trusted", "SSL_CERT_FILE")
+    told = status_after_look("trusted", relay.address, SSL_CERT_FILE=f"{world.directory}/relay.pem")
+    check_equal("a problem, and mails", ("SSL_CERT_FILE" in told, plain.mails + relay.mails), (False, []))
 
 
 def test_port_465_means_tls(world: World, tls: ssl.SSLContext) -> None:
