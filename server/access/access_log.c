@@ -9,11 +9,13 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/crc32c.h"
 #include "base/log.h"
 #include "catalogue/access.h"
 #include "node/daemon.h"
 
 #define WRITE_EVERY_MS 1000U
+#define SHARE_MS UINT64_C(86400000)
 
 void access_log_init(struct access_log *log, struct daemon *daemon)
 {
@@ -64,10 +66,31 @@ static bool is_repeat(struct access_log *log, struct rpc_access entry, uint64_t 
     return false;
 }
 
+static uint64_t *share_of(struct access_log *log, struct slice actor)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (now_ms >= log->shares_until_ms) {
+        log->shares_until_ms = now_ms + SHARE_MS;
+        memset(log->shares, 0, sizeof log->shares);
+    }
+    return &log->shares[crc32c(0, actor) % ACCESS_SHARES_MAX];
+}
+
+struct status access_log_admit(struct access_log *log, const char *actor)
+{
+    return *share_of(log, slice_of(actor)) > log->files.size_max / ACCESS_SHARE_DAYS
+               ? fail_as(STATUS_REFUSED, CODED_ACCESS_SHARE_USED())
+               : OK;
+}
+
 bool access_log_add(struct access_log *log, struct rpc_access entry, uint64_t quiet_ms)
 {
     if (log->files.size_max == 0 || (quiet_ms > 0 && is_repeat(log, entry, quiet_ms))) {
         return false;
+    }
+    /* A stranger's wrong passwords bear a user's name, and must not use up that user's share. */
+    if (!slice_equal(entry.action, slice_of("refused"))) {
+        *share_of(log, entry.actor) += access_entry_size(&entry);
     }
     entry.at_ms = clock_now_ms();
     if (log->pending.size > ACCESS_PENDING_SIZE_MAX ||

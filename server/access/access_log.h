@@ -7,6 +7,9 @@
  * It is not in the state. So recording needs no quorum, waits for no disk, and takes no room from the
  * audit log; and a review needs every node that was used, and names those that it lacks.
  *
+ * The files drop their oldest entries, so a user could erase a trace by searching a lot. Each actor therefore has a
+ * daily share of the log. An actor who has used it up is refused, rather than served without an entry.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ACCESS_LOG_H
@@ -22,6 +25,11 @@
 #define ACCESS_RECENT_MAX 1024
 #define ACCESS_REFUSALS_MAX 20 /* Of strangers, within ACCESS_REPEAT_MS. */
 #define ACCESS_READS_MAX 16    /* That wait. */
+
+/* An actor needs so many days to push an entry out. By default, a share is 16 MiB, or some 45,000 searches. */
+#define ACCESS_SHARE_DAYS 16U
+/* Actors are counted by a hash, so two of them may have one share. */
+#define ACCESS_SHARES_MAX 4096U
 
 struct access_review;
 struct daemon;
@@ -48,6 +56,9 @@ struct access_log {
         uint64_t until_ms;
         uint64_t seen_at_ms;
     } recent[ACCESS_RECENT_MAX];
+    /* The bytes that each actor has added. They are forgotten at `shares_until_ms`, which is monotonic. */
+    uint64_t shares[ACCESS_SHARES_MAX];
+    uint64_t shares_until_ms;
     unsigned refusal_count;
     uint64_t refusals_until_ms;
     struct access_read *reads;
@@ -71,6 +82,9 @@ void access_log_release(struct access_log *log);
 
 /* Record an entry now; it is copied. The same entry is then left out for `quiet_ms`. False: this one was. */
 bool access_log_add(struct access_log *log, struct rpc_access entry, uint64_t quiet_ms);
+
+/* STATUS_REFUSED if the actor has used up the day's share. */
+MUST_USE struct status access_log_admit(struct access_log *log, const char *actor);
 
 /* For an entry that anybody can cause. Beyond ACCESS_REFUSALS_MAX, one entry stands for the rest. */
 void access_log_add_stranger(struct access_log *log, struct rpc_access entry);

@@ -535,6 +535,17 @@ void access_note_call(struct call *call)
     }
 }
 
+struct status access_note_admit(struct call *call)
+{
+    const struct caller *caller = &call->caller;
+    /* Root can change the files anyway, and the relay asks for all of Cisco XDR's users. */
+    const bool is_exempt = slice_begins(slice_of(caller->actor), "uid ") &&
+                           (caller->role == RPC_ROLE_ADMIN || caller->role == RPC_ROLE_GATEWAY);
+    return is_exempt || rows[call->row - rpc_methods].describe == NULL
+               ? OK
+               : access_log_admit(call->daemon->access_log, caller->actor);
+}
+
 void access_print_actor(struct slice name, const char *account, char *out)
 {
     if (strcmp(account, "local") != 0) {

@@ -21,6 +21,9 @@ struct call;
  * connected to, whichever node makes the answer. */
 void access_note_call(struct call *call);
 
+/* STATUS_REFUSED if the call would be recorded, and its actor has used up the day's share of the log. */
+MUST_USE struct status access_note_admit(struct call *call);
+
 /* How the logs name a user whose account is "local", "directory" or "proxy". One who is not local is
  * always marked, because others choose that name. `out` has ACCESS_ACTOR_SIZE bytes. */
 #define ACCESS_ACTOR_SIZE 96

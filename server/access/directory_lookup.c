@@ -21,6 +21,13 @@
 #define AD_EPOCH_MS UINT64_C(11644473600000)
 #define AD_TICKS_PER_MS 10000U
 
+/* An administrator's lock in OpenLDAP's password policy, and in 389 Directory Server and FreeIPA. A lockout after wrong
+ * passwords has another time, and must not count: any stranger could cause it, and the attribute outlasts it. The values
+ * are read, because a filter on an attribute that is unknown or unreadable would hide every user. */
+#define LOCKED_TIME "pwdAccountLockedTime"
+#define LOCKED_FOR_GOOD "000001010000Z"
+#define ACCOUNT_LOCK "nsAccountLock"
+
 #define GROUP_COUNT 4
 
 static const enum rpc_role roles[GROUP_COUNT] = {RPC_ROLE_ADMIN, RPC_ROLE_OPERATOR, RPC_ROLE_VIEWER,
@@ -90,14 +97,16 @@ static bool print_user_filter(struct directory_link *link, const struct director
     return true;
 }
 
-/* At most two entries below the base, with their names; `*has_more` says that the server left some
+/* At most two entries below the base, with their names and locks; `*has_more` says that the server left some
  * out, as it may under a limit of its own (RFC 4511, 4.5.1.4). The caller frees `*out` in any case. */
 static struct status search_users(struct directory_link *link, const struct directory_place *place,
                                   const char *name, LDAPMessage **out, bool *has_more)
 {
     struct buffer filter = {0};
     char attribute[RPC_NAME_SIZE_MAX + 1];
-    char *attributes[] = {attribute, NULL};
+    char locked_time[] = LOCKED_TIME;
+    char account_lock[] = ACCOUNT_LOCK;
+    char *attributes[] = {attribute, locked_time, account_lock, NULL};
     (void)slice_to_text(place->attribute, attribute, sizeof attribute);
     const int code =
         print_user_filter(link, place, name, &filter)
@@ -174,6 +183,16 @@ static bool take_name(struct berval **values, struct directory_user *user)
     return is_usable_name(name) && slice_to_text(name, user->name, sizeof user->name);
 }
 
+static bool has_value(struct directory_link *link, LDAPMessage *entry, const char *attribute,
+                      const char *value)
+{
+    struct berval **values = link->ldap->get_values_len(link->handle, entry, attribute);
+    const bool has = values != NULL && values[0] != NULL && values[0]->bv_len == strlen(value) &&
+                     strncasecmp(values[0]->bv_val, value, strlen(value)) == 0;
+    link->ldap->value_free_len(values);
+    return has;
+}
+
 static void take_entry(struct directory_link *link, const struct directory_place *place,
                        LDAPMessage *found, bool has_more, struct directory_user *user)
 {
@@ -187,6 +206,11 @@ static void take_entry(struct directory_link *link, const struct directory_place
         return;
     }
     LDAPMessage *entry = link->ldap->first_entry(link->handle, found);
+    if (has_value(link, entry, LOCKED_TIME, LOCKED_FOR_GOOD) ||
+        has_value(link, entry, ACCOUNT_LOCK, "true")) {
+        user->reason = "the account is locked";
+        return;
+    }
     char *dn = link->ldap->get_dn(link->handle, entry);
     struct berval **values = link->ldap->get_values_len(link->handle, entry, place->attribute.data);
     if (!slice_is_text(slice_of(dn)) || !take_name(values, user) ||

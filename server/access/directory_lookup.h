@@ -20,7 +20,7 @@ struct directory_user {
     /* As given; once the user is found, as the directory spells it. */
     char name[RPC_NAME_SIZE_MAX + 1];
     bool is_respelled;
-    /* Empty unless exactly one entry has the name. */
+    /* Empty unless exactly one entry has the name, and is not locked. */
     char dn[DIRECTORY_DN_SIZE];
     /* The highest of the groups; RPC_ROLE_ANYONE: none. */
     enum rpc_role role;

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "access/access_log.h"
 #include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -63,6 +64,12 @@ static struct status accept_sign_in(struct call *call, const struct operator_vie
     const struct rpc_session_open *params = call->state;
     struct sessions *sessions = call->daemon->sessions;
     uint8_t bytes[RPC_SECRET_SIZE];
+    char actor[ACCESS_ACTOR_SIZE];
+    access_print_actor(found->name, directory != NULL ? "directory" : "local", actor);
+    const struct status status = access_log_admit(call->daemon->access_log, actor);
+    if (failed(status)) {
+        return status;
+    }
     session_forgive(sessions, params->name, params->origin);
     if (call->answered) {
         /* The deadline was first, and nobody would get the session. */

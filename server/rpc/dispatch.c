@@ -400,7 +400,10 @@ static struct status find_and_route(struct call *call, struct slice name)
         return unwrap_forward(call);
     }
     access_note_call(call);
-    const struct status status = session_take_call(call);
+    struct status status = session_take_call(call);
+    if (!failed(status)) {
+        status = access_note_admit(call);
+    }
     return failed(status) ? status : check_and_route(call);
 }
 

@@ -11,7 +11,7 @@ import urllib.parse
 import pytest
 
 from testenv.cluster import Cluster, Node, World
-from testenv.page import begin, make_people
+from testenv.page import begin, make_people, password_of
 from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
@@ -113,6 +113,22 @@ def limit(node: Node) -> None:
     size = sum(os.path.getsize(path) for path in glob.glob(f"{node.data}/access/*.jsonl"))
     check(600_000 < size < 1_100_000, f"the files have {size} bytes")
     check_equal("the newest is kept", len(deeds(node, text="/699/", action="search")), 1)
+
+
+def test_a_user_cannot_push_entries_out(cluster: Cluster) -> None:
+    node = cluster.leader()
+    make_people(node)
+    vera, oscar = (node.call("session.open", {"name": name, "password": password_of(name), "origin": "192.0.2.1"})[
+        "session"] for name in ("vera", "oscar"))
+    node.call("records.search", {**SEARCH, "session": vera})
+    with pytest.raises(RpcError, match="daily share"):
+        for number in range(700):  # As many as push everything out in limit().
+            node.call("report.count", {"key": "url", "value": f"http://example.org/{number}/{'x' * 1900}",
+                                       "session": vera})
+    with pytest.raises(RpcError, match="daily share"):
+        node.call("session.open", {"name": "vera", "password": password_of("vera"), "origin": "192.0.2.1"})
+    node.call("records.search", {**SEARCH, "session": oscar})
+    check_equal("each answered search", (len(deeds(node, actor="vera", action="search")), gaps(node)), (number + 1, []))
 
 
 def test_gaps_are_named(cluster: Cluster) -> None:

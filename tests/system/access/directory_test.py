@@ -258,6 +258,20 @@ def test_reasons_are_logged_and_not_told(node: Node, slapd: Slapd) -> None:
     wait_for("it is over", lambda: sign_in(node, "hana").get("role"))
 
 
+def test_a_locked_account_is_signed_out(node: Node, slapd: Slapd) -> None:
+    """The time is that of slapo-ppolicy(5) for a lock that only an administrator ends."""
+    config = pathlib.Path(slapd.config).read_text()
+    restart(slapd, config.replace("database mdb", "moduleload /usr/lib/ldap/ppolicy\ndatabase mdb"))
+    enable(node, slapd)
+    vic, otto = sign_in(node, "vic"), sign_in(node, "otto")
+    for name, time in (("vic", "20260101000000Z"), ("otto", "000001010000Z")):
+        slapd.tool("slapmodify", f"dn: cn={name},{BASE}\nchangetype: modify\nadd: pwdAccountLockedTime\n"
+                                 f"pwdAccountLockedTime: {time}\n")
+    wait_for("otto is signed out", lambda: role_of(node, otto) is None)
+    check_equal("after a lockout by wrong passwords", role_of(node, vic), "viewer")
+    check("is locked" in node.muster("directory", "check", "otto", expect=3), "the check says why")
+
+
 def losing_groups(world: World, node: Node, slapd: Slapd) -> None:
     ada, vic, otto = sign_in(node, "ada"), sign_in(node, "vic"), sign_in(node, "otto")
     browser = begin(world, node)
