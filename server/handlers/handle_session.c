@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "access/access_log.h"
 #include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -63,6 +64,12 @@ static struct status accept_sign_in(struct call *call, const struct operator_vie
     const struct rpc_session_open *params = call->state;
     struct sessions *sessions = call->daemon->sessions;
     uint8_t bytes[RPC_SECRET_SIZE];
+    char actor[ACCESS_ACTOR_SIZE];
+    access_print_actor(found->name, directory != NULL ? "directory" : "local", actor);
+    const struct status status = access_log_admit(call->daemon->access_log, actor);
+    if (failed(status)) {
+        return status;
+    }
     session_forgive(sessions, params->name, params->origin);
     if (call->answered) {
         /* The deadline was first, and nobody would get the session. */
@@ -72,7 +79,6 @@ static struct status accept_sign_in(struct call *call, const struct operator_vie
         session_begin(sessions, found, params->origin, clock_monotonic_ms(), bytes);
     if (directory != NULL) {
         session->generation = directory->generation;
-        session->role = (enum rpc_role)found->role;
         session->verified_at_ms = session->began_at_ms;
         session->recheck_ms = directory->place.recheck_s * 1000;
     }
@@ -184,11 +190,26 @@ static void on_directory_opened(struct directory_job *job)
     call_release(call);
 }
 
+/* An invitation ends with the role of the administrator who created it, as a token does. */
+static bool is_invited(struct call *call, const struct rpc_session_open *in)
+{
+    struct sessions *sessions = call->daemon->sessions;
+    return !store_is_former_admin(call->daemon->store, &call->arena,
+                                  slice_of(sessions->invitation.invited_by)) &&
+           session_take_invitation(sessions, in->name, in->password, clock_monotonic_ms());
+}
+
 struct status handle_session_open(struct call *call, const struct rpc_session_open *in)
 {
     struct operator_view found;
     if (in->name.size == 0 || in->password.size == 0) {
         return fail_as(STATUS_INVALID, CODED_SIGN_IN_INCOMPLETE());
+    }
+    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
+    /* The password is not tried, so the answer does not tell whether an old one is right. */
+    if (call->daemon->store != NULL && store_is_paused(call->daemon->store)) {
+        access_note_refusal(call, "", "local", "paused");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_PAUSED());
     }
     struct status status = count_try(call, in->name, in->origin);
     if (failed(status)) {
@@ -197,11 +218,9 @@ struct status handle_session_open(struct call *call, const struct rpc_session_op
     /* A copy, because the directory may spell the name otherwise. */
     struct rpc_session_open *params = call->state = arena_alloc(&call->arena, 1, sizeof *params);
     *params = *in;
-    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
     /* A name that does not exist takes as long. */
     bool known = find_operator(call, in->name, &found);
-    if (known && session_take_invitation(call->daemon->sessions, in->name, in->password,
-                                         clock_monotonic_ms())) {
+    if (known && is_invited(call, in)) {
         return on_opened(call, OK, found.password);
     }
     if (!known) {
@@ -221,7 +240,8 @@ struct status handle_session_invite(struct call *call, const struct rpc_name *in
     if (!find_operator(call, in->name, &found)) {
         return fail_as(STATUS_NOT_FOUND, CODED_USER_WITHOUT_PASSWORD());
     }
-    session_invite(call->daemon->sessions, in->name, clock_monotonic_ms(), code);
+    session_invite(call->daemon->sessions, in->name, call->caller.actor, clock_monotonic_ms(),
+                   code);
     log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", in->name),
               log_text("actor", call->caller.actor));
     call_reply(call, &(struct rpc_invitation){.code = slice_of(code)});

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "store/command.h"
 #include "store/gaps.h"
+#include "store/web_access.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
@@ -247,6 +248,57 @@ static void test_shared_gap(void **state)
     }
 }
 
+/* A member that has not applied eve's removal yet still passes her requests on. */
+static void test_a_removed_user_creates_no_token(void **state)
+{
+    static const struct {
+        const char *actor;
+        uint64_t level;
+        enum refusal refusal;
+    } rows[] = {
+        {"operator eve", 9, REFUSAL_OPERATOR_UNKNOWN},
+        {"operator eve", 8, REFUSAL_NONE},
+        {"operator eve (directory)", 9, REFUSAL_NONE},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct fixture fixture;
+        struct command api = COMMAND(API_TOKEN_CREATE,
+                                     .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
+        struct command join = token_command("0123456789abcdef");
+        check_row(rows[i].actor);
+        open_at_level(&fixture, rows[i].level);
+        apply(&fixture, cluster_form_command());
+        api.stamp.actor = join.stamp.actor = slice_of(rows[i].actor);
+        CHECK_U64(fixture_apply(&fixture, api), rows[i].refusal);
+        CHECK_U64(fixture_apply(&fixture, join), rows[i].refusal);
+        fixture_close(&fixture);
+    }
+}
+
+static void test_level_9_revokes_the_tokens_of_removed_users(void **state)
+{
+    struct fixture fixture;
+    struct codec_list tokens;
+    struct command create =
+        COMMAND(API_TOKEN_CREATE, .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
+    (void)state;
+    open_at_level(&fixture, 8);
+    apply(&fixture,
+          (struct command)COMMAND(OPERATOR_PUT, .operator_put = {TEXT("eve"), ROLE_ADMIN, HASH}));
+    create.stamp.actor = slice_of("operator eve");
+    apply(&fixture, create);
+    apply(&fixture, (struct command)COMMAND(OPERATOR_REMOVE, .operator_remove = {TEXT("eve")}));
+    CHECK_OK(store_api_tokens(fixture.store, &fixture.arena, &tokens));
+    CHECK_U64(tokens.count, 1); /* As on a member of 0.8.0. */
+    apply(&fixture,
+          (struct command)COMMAND(MEMBER_SET, .member_set = {.node_id = NODE_A, .level = 9}));
+    apply(&fixture, (struct command)COMMAND(LEVEL_RAISE, .level_raise = {9}));
+    CHECK_OK(store_api_tokens(fixture.store, &fixture.arena, &tokens));
+    CHECK_U64(tokens.count, 0);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -255,6 +307,8 @@ int main(void)
         cmocka_unit_test(test_one_name_is_added_twice),
         cmocka_unit_test(test_older_members_agree),
         cmocka_unit_test(test_shared_gap),
+        cmocka_unit_test(test_level_9_revokes_the_tokens_of_removed_users),
+        cmocka_unit_test(test_a_removed_user_creates_no_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
