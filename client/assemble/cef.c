@@ -536,6 +536,20 @@ static struct slice own_serial(const struct line_log *log, const struct cef *cef
                                        : (struct slice){0};
 }
 
+/* The time that is nearest to the writing of the line, as the line shows it. Only a syslog receiver asks. */
+static struct mail_time written_time(const struct cef *cef)
+{
+    struct mail_time time = {0};
+    struct slice text = cef_value(&cef->line, "endTime", "end");
+    if (text.size == 0) {
+        text = cef_value(&cef->line, "startTime", "start");
+    }
+    if (text.size == 0) {
+        text = cef->line.before;
+    }
+    return mail_time_scan(&text, &time) ? time : (struct mail_time){0};
+}
+
 /* Finding the host and the serial number takes time, and seldom matters. */
 static void choose_zone(struct line_log *log, const struct cef *cef)
 {
@@ -568,12 +582,12 @@ static void note_renamed(struct cef *cef, struct slice line)
     }
 }
 
-static struct status give_out(struct line_log *log, struct cef *cef, uint64_t start_ms,
-                              uint64_t end_ms)
+static struct status give_out(struct line_log *log, struct cef *cef, struct slice serial,
+                              uint64_t start_ms, uint64_t end_ms)
 {
     struct message_record *record = &cef->draft.record;
     mail_draft_build(&cef->draft, &cef->facts);
-    record->serial = own_serial(log, cef);
+    record->serial = serial;
     record->mid = number_of(cef, "ESAMID");
     record->start_ms = start_ms;
     record->last_ms = end_ms;
@@ -597,7 +611,7 @@ static void check_cut(struct line_log *log, struct cef *cef)
     const bool must_go_on = serial.size > 0 && slice_is(serial, cef->serial_going_on);
     const bool is_open =
         cef_line_is_open(&cef->line, must_go_on) && !(ends_in_subject && cef->has_bare_subjects);
-    log->is_cut = line_cuts_check(&log->cuts, serial, log->line, is_open);
+    log->is_cut = line_cuts_check(&log->cuts, serial, line_log_sent(log), is_open);
     if (!log->is_cut &&
         (!cef_line_goes_on(&cef->line) ||
          !slice_to_text(serial, cef->serial_going_on, sizeof cef->serial_going_on))) {
@@ -622,6 +636,14 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     check_cut(log, cef);
     if (number_of(cef, "ESAMID") == 0) {
         return line_log_other(log, line);
+    }
+    struct slice serial = own_serial(log, cef);
+    if (log->options.admit != NULL) {
+        log->written = written_time(cef);
+    }
+    status = line_log_admit(log, &serial);
+    if (failed(status)) {
+        return status;
     }
     choose_zone(log, cef);
     if (!line_times(log, cef, &start_ms, &end_ms)) {
@@ -654,7 +676,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     }
     cef->at_ms = end_ms;
     add_outcome(cef, recipients);
-    return give_out(log, cef, start_ms, end_ms);
+    return give_out(log, cef, serial, start_ms, end_ms);
 }
 
 static void release(void *state)

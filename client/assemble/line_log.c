@@ -8,12 +8,40 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/text.h"
 #include "parse/syslog.h"
 
 struct status line_log_header_from(struct line_log *log, struct slice host)
 {
     log->host = host;
-    return mail_appliances_find(&log->appliances, host, log->position, &log->appliance);
+    const struct status status =
+        mail_appliances_find(&log->appliances, host, log->position, &log->appliance);
+    if (failed(status) || log->options.admit == NULL || host.size == 0) {
+        return status;
+    }
+    const struct mail_claim claim = {.line = log->line, .host = host, .time = log->written};
+    return mail_logs_admit_appliance(&log->options, claim, &log->appliances, log->position,
+                                     &log->appliance);
+}
+
+struct status line_log_admit(struct line_log *log, struct slice *serial)
+{
+    if (log->options.admit == NULL) {
+        return OK;
+    }
+    struct mail_claim claim = {log->line, syslog_line_host(log->line), *serial, serial->size == 0,
+                               log->written};
+    if (claim.is_given) {
+        claim.serial = mail_appliances_given(&log->appliances, claim.host);
+    }
+    return mail_logs_admit(&log->options, claim, &log->appliance->context, serial)
+               ? OK
+               : (struct status){.code = STATUS_BUSY};
+}
+
+struct slice line_log_sent(const struct line_log *log)
+{
+    return slice_after(log->line, syslog_line_stamp(log->line).size);
 }
 
 struct status line_log_from(struct line_log *log, struct slice host)
@@ -129,7 +157,7 @@ static void report_line(struct line_log *log, bool has_record, bool is_understoo
     struct slice host = log->host.size > 0 ? log->host : syslog_line_host(log->line);
     struct mail_line line = {.host = slice_cut(host, MAIL_HOST_SIZE_MAX),
                              .is_understood = is_understood,
-                             .cut_size = log->is_cut ? log->line.size : 0};
+                             .cut_size = log->is_cut ? line_log_sent(log).size : 0};
     const struct mail_appliance *known =
         has_record ? NULL : mail_appliances_known(&log->appliances, host);
     if (has_record) {
@@ -158,9 +186,13 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     log->position = start;
     log->line = line;
     log->host = (struct slice){0};
+    log->written = (struct mail_time){0};
     log->has_implausible_date = false;
     log->is_cut = false;
     struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
+    if (status.code == STATUS_BUSY && log->counts.records == records) {
+        return OK;
+    }
     bool is_stranger = log->counts.records == records &&
                        (status.code == STATUS_INVALID || status.code == STATUS_FULL);
     if (is_stranger && log->options.is_open) {

@@ -31,6 +31,7 @@ struct line_log {
     uint64_t position; /* Of the line being read. */
     struct slice line;
     struct slice host;         /* Set by line_log_from(). */
+    struct mail_time written;  /* A format whose times are local sets it before line_log_from(). */
     bool has_implausible_date; /* Set by line_log_time(): the format marks the record. */
     struct line_cuts cuts;
     bool is_cut; /* The format sets it for the line being read, by line_cuts_check(). */
@@ -57,11 +58,18 @@ uint64_t line_log_checkpoint(struct line_log *log, uint64_t unsafe_position,
                              struct mail_logs_contexts *out);
 const struct mail_logs_counts *line_log_counts(struct line_log *log);
 
-/* The line is from this host, which may be empty. Fails as mail_appliances_find(). */
+/* The line is from this host, which may be empty. Fails as mail_appliances_find() and mail_logs_admit_appliance(). */
 MUST_USE struct status line_log_from(struct line_log *log, struct slice host);
 
 /* The same for a header line, which may give a new host its serial. */
 MUST_USE struct status line_log_header_from(struct line_log *log, struct slice host);
+
+/* For a format whose lines name their appliance themselves, after line_log_from() without a host. `*serial` is the
+ * line's own, or empty, and becomes that of its record. STATUS_BUSY if a syslog receiver keeps the line for later. */
+MUST_USE struct status line_log_admit(struct line_log *log, struct slice *serial);
+
+/* The bytes of the line being read, without those that a syslog receiver has added as its stamp. */
+struct slice line_log_sent(const struct line_log *log);
 
 /* A time of that appliance, in UTC. False if it cannot be told. */
 bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t *out_ms);

@@ -47,6 +47,7 @@ struct mail_logs {
     bool has_implausible_date;
     /* Whose file it is, only the next line says. */
     bool begins_file;
+    bool is_kept; /* A syslog receiver keeps the line for later. */
     struct line_cuts cuts;
     /* For the line that is being read, as in struct mail_line. */
     size_t cut_size;
@@ -770,6 +771,10 @@ static struct status on_traffic_event(struct mail_logs *logs, struct mail_event 
 /* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
 static struct status pass_over(struct mail_logs *logs, struct status status)
 {
+    logs->is_kept = status.code == STATUS_BUSY;
+    if (logs->is_kept) {
+        return OK;
+    }
     if (!logs->memory.options.is_open ||
         (status.code != STATUS_INVALID && status.code != STATUS_FULL)) {
         return status;
@@ -884,11 +889,12 @@ static void count_event(struct mail_logs *logs, const struct mail_event *event, 
 /* If the line was cut, replace its event by what is certain. */
 static void check_cut(struct mail_logs *logs, uint64_t at_ms, struct mail_event *event)
 {
+    const struct slice sent = slice_after(logs->line, syslog_line_stamp(logs->line).size);
     const bool is_cut =
-        line_cuts_check(&logs->cuts, logs->host, logs->line, mail_text_is_open(logs->text, event));
+        line_cuts_check(&logs->cuts, logs->host, sent, mail_text_is_open(logs->text, event));
     logs->cut_since_ms = line_cuts_date(&logs->cuts, at_ms);
     if (is_cut) {
-        logs->cut_size = logs->line.size;
+        logs->cut_size = sent.size;
         *event = mail_event_parse_cut(logs->text);
         /* Half a link gives only its host. */
         const bool is_link = event->kind == MAIL_DOMAINS && slice_has(logs->text, " URL ");
@@ -957,6 +963,25 @@ static struct status on_header_or_first_line(struct mail_logs *logs, const struc
     return status;
 }
 
+/* Header lines may state the zone, so their times are not measured. */
+static struct status find_appliance(struct mail_logs *logs, const struct mail_frame *frame,
+                                    const struct mail_event *event)
+{
+    struct mail_memory *memory = &logs->memory;
+    const struct status status = mail_appliances_find(&memory->appliances, frame->host,
+                                                      memory->line_start, &memory->appliance);
+    if (failed(status) || memory->options.admit == NULL) {
+        return status;
+    }
+    struct mail_claim claim = {.line = logs->line, .host = frame->host};
+    if (event->kind != MAIL_LOG_BEGIN && event->kind != MAIL_VERSION &&
+        event->kind != MAIL_OFFSET) {
+        claim.time = frame->time;
+    }
+    return mail_logs_admit_appliance(&memory->options, claim, &memory->appliances,
+                                     memory->line_start, &memory->appliance);
+}
+
 static struct status read_line(struct mail_logs *logs, struct slice line, uint64_t start)
 {
     struct mail_frame frame;
@@ -987,7 +1012,7 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
             return pass_over(logs, (struct status){.code = STATUS_INVALID});
         }
     }
-    struct status status = mail_appliances_find(all, frame.host, start, &logs->memory.appliance);
+    struct status status = find_appliance(logs, &frame, &event);
     if (failed(status)) {
         return pass_over(logs, status);
     }
@@ -1006,11 +1031,12 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     uint64_t not_understood = counts->lines_bad + counts->lines_unknown;
     (void)end;
     logs->begins_file = false;
+    logs->is_kept = false;
     logs->cut_size = 0;
     logs->new_mid = 0;
     struct status status = read_line(logs, line, start);
     const struct mail_appliance *appliance =
-        memory->options.on_line == NULL || line.size == 0 || logs->begins_file
+        memory->options.on_line == NULL || line.size == 0 || logs->begins_file || logs->is_kept
             ? NULL
             : mail_appliances_known(&memory->appliances, logs->host);
     if (appliance != NULL) {

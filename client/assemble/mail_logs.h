@@ -75,6 +75,23 @@ struct mail_line {
     uint64_t new_mid;
 };
 
+/* Whose a line of received syslog says it is. */
+struct mail_claim {
+    struct slice line;
+    struct slice host;
+    struct slice serial;
+    bool is_given; /* The serial is from the options, and not from the log. */
+    /* When it was written; MAIL_TIME_NONE if that does not matter, or somebody has stated the zone. */
+    struct mail_time time;
+};
+
+/* How the line is to be read. */
+struct mail_ruling {
+    struct slice serial; /* Another than the claim's only if that was given. */
+    bool is_measured;
+    int64_t offset_s; /* If so: local time minus UTC. */
+};
+
 struct mail_logs_options {
     const char *serial;                /* Used instead of what headers say; NULL: the headers'. */
     const struct mail_serial *serials; /* The same for single hosts. */
@@ -101,6 +118,10 @@ struct mail_logs_options {
     void (*on_unnamed)(void *context, struct slice host, struct slice line);
     void *unnamed_context;
 
+    /* Is asked before a line with a serial is used. False: it keeps the line for later. May be NULL. */
+    bool (*admit)(void *context, const struct mail_claim *claim, struct mail_ruling *out);
+    void *admit_context;
+
     /* Gets each line, after its records. May be NULL. */
     void (*on_line)(void *context, const struct mail_line *line);
     /* Is told whenever an unknown wording costs a sender, a recipient, an outcome or a verdict. May be NULL. */
@@ -117,6 +138,18 @@ static inline void mail_logs_unnamed(const struct mail_logs_options *options, st
         options->on_unnamed(options->unnamed_context, host, line);
     }
 }
+
+/* Ask `options->admit`, which must not be NULL. The claim's serial may be empty: then the line is admitted. `context` is
+ * that of the line's times, and gets the measured offset. */
+bool mail_logs_admit(const struct mail_logs_options *options, struct mail_claim claim,
+                     struct mail_logs_context *context, struct slice *out_serial);
+
+/* The same for a line of `*appliance`, which is replaced if its host had another serial then. STATUS_BUSY if the line is
+ * kept for later, or as mail_appliances_replace(). */
+MUST_USE struct status mail_logs_admit_appliance(const struct mail_logs_options *options,
+                                                 struct mail_claim claim,
+                                                 struct mail_appliances *all, uint64_t position,
+                                                 struct mail_appliance **appliance);
 
 static inline void mail_logs_misread(const struct mail_logs_options *options, struct slice serial)
 {

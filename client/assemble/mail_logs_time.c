@@ -15,12 +15,15 @@
 #define PLAUSIBLE_LEAD_MS (7 * (uint64_t)DAY_MS)
 #define YEARLESS_START_MS INT64_C(946684800000) /* 2000, see mail_time_kind. */
 
-/* The log's own word counts; else the rules of the time zone, which change by quarters of an hour at
+/* A measurement or the log's own word counts; else the rules of the time zone, which change by quarters of an hour at
  * most. */
 static int64_t offset_at(struct mail_logs_context *context, int64_t local_ms,
                          const uint64_t *last_ms)
 {
     int64_t quarter = local_ms / QUARTER_MS;
+    if (context->is_measured) {
+        return context->measured_s;
+    }
     if (!context->has_offset && context->quarter != quarter) {
         context->utc_offset_s =
             time_zone_offset(context->rules, local_ms, last_ms, context->utc_offset_s);

@@ -49,6 +49,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (!makes_record(&event) && !event.is_unclear) {
         return OK;
     }
+    log->written = frame.time;
     struct status status = line_log_from(log, frame.host);
     if (!failed(status) && !mail_frame_has_own_host(&frame)) {
         status = mail_appliances_apply_header(&log->appliances, log->position, &log->appliance);

@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "feed_batch.h"
+#include "feed_senders.h"
 #include "parse/access_w3c.h"
 #include "parse/encoded_words.h"
 #include "parse/gateway_list.h"
@@ -87,7 +88,8 @@ static const struct argp_option options[] = {
     {"state", OPTION_STATE, "FILE", 0, "Keep the position in this file, and resume from it", 0},
     {"serial", OPTION_SERIAL, "[HOST=]TEXT", 0,
      "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
-     "the log",
+     "the log. With HOST= and --listen, @ADDRESS behind it replaces the address that has sent "
+     "first, and can be repeated",
      0},
     {"host-as-serial", OPTION_HOST_AS_SERIAL, NULL, 0,
      "Use an appliance's host name while its serial number is not known", 0},
@@ -102,7 +104,9 @@ static const struct argp_option options[] = {
      "HOST= or SERIAL= for one appliance; can be repeated",
      0},
     {"default-timezone", OPTION_DEFAULT_TIMEZONE, "[HOST=]NAME", 0,
-     "The same, unless the log's header states another zone (this machine's)", 0},
+     "The same, unless the log's header states another zone (this machine's; for syslog, the "
+     "measured offset)",
+     0},
     {"force-timezone", OPTION_FORCE_TIMEZONE, "[HOST=]NAME", 0,
      "Like --timezone, but also for times to which a syslog relay has added its own zone", 0},
     {"encoding", OPTION_ENCODING, "NAME", 0,
@@ -185,7 +189,23 @@ static void set_output(struct argp_state *state, const char *text, struct feed_o
     }
 }
 
-/* "NUMBER", "esa1=NUMBER" or "esa1=NUMBER,esa2=NUMBER" */
+/* Take "@ADDRESS@ADDRESS" off the end of a serial number. */
+static struct slice take_addresses(struct argp_state *state, struct slice *serial)
+{
+    struct buffer parsed = {0};
+    const struct slice whole = *serial;
+    *serial = slice_before_any(whole, "@");
+    const struct slice addresses = slice_after(whole, serial->size);
+    const bool is_valid = feed_senders_parse_addresses(addresses, &parsed) && serial->size > 0;
+    buffer_release(&parsed);
+    if (!is_valid) {
+        argp_error(state, "'%.*s' must be NUMBER@ADDRESS, with up to %d IP addresses",
+                   SLICE_ARG(whole), FEED_SENDER_ADDRESSES_MAX);
+    }
+    return addresses;
+}
+
+/* "NUMBER", "esa1=NUMBER" or "esa1=NUMBER,esa2=NUMBER@192.0.2.1" */
 static void add_serials(struct argp_state *state, const char *text, struct feed_options *out)
 {
     struct mail_logs_options *logs = &out->mail_logs;
@@ -205,6 +225,7 @@ static void add_serials(struct argp_state *state, const char *text, struct feed_
                        "--serial must be NUMBER, or HOST=NUMBER for up to %d hosts, not '%s'",
                        MAIL_APPLIANCES_MAX, text);
         }
+        out->senders[logs->serial_count] = take_addresses(state, &one.serial);
         out->serials[logs->serial_count++] = one;
     }
 }

@@ -48,6 +48,7 @@ struct feed_options {
     uint64_t give_up_after_s;
     bool give_up_is_given;
     struct mail_serial serials[MAIL_APPLIANCES_MAX]; /* For single hosts. */
+    struct slice senders[MAIL_APPLIANCES_MAX];       /* Of each: "@ADDRESS@ADDRESS", or empty. */
     struct mail_zone zones[MAIL_APPLIANCES_MAX];     /* For single appliances. */
     /* The first zones are the user's. The rest are from the cluster's lists (parse/gateway_list.h). */
     size_t given_zone_count;

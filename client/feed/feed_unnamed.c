@@ -90,6 +90,20 @@ static void on_line(void *context, struct slice host, struct slice line)
                   fate, failed(status) ? status.message : unnamed->path);
 }
 
+void feed_unnamed_keep(struct feed_unnamed *unnamed, struct slice line, struct slice subject,
+                       const char *advice, const char *end)
+{
+    const struct status status = keep(unnamed, line);
+    if (failed(status)) {
+        unnamed->loss = status;
+    }
+    if (is_news(unnamed, ~scan_hash(subject) ^ (uint64_t)failed(status))) {
+        (void)fprintf(stderr, "muster-feed: a log %s %.*s%s. Until then its lines are %s%s\n",
+                      advice, SLICE_ARG(subject), end, failed(status) ? "dropped: " : "kept in ",
+                      failed(status) ? status.message : unnamed->path);
+    }
+}
+
 void feed_unnamed_on_guess(enum mail_guess guess, const struct mail_logs_context *sender)
 {
     if (guess == MAIL_GUESS_HEADER && sender->host[0] == '\0') {
@@ -175,24 +189,22 @@ static struct status append_to_old(struct feed_unnamed *unnamed)
     return size < 0 ? fail_errno(errno, "open %s", unnamed->path) : OK;
 }
 
-struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
-                                struct slice saved, struct feed_link *link)
+struct status feed_unnamed_submit(struct feed_unnamed *unnamed, const struct feed_options *options,
+                                  struct slice saved, struct feed_link *link)
 {
     char next[PATH_MAX];
-    options->mail_logs.on_unnamed = options->follow ? on_line : NULL;
-    options->mail_logs.unnamed_context = unnamed;
-    unnamed->told_ms = clock_monotonic_ms();
-    if (!options->mail_logs.is_open) {
-        return OK;
-    }
     if (snprintf(next, sizeof(next), "%s/" FILE_NAME ".tmp", options->path) >= (int)sizeof(next)) {
         return fail(STATUS_INVALID, "the path of the folder is too long");
     }
     (void)snprintf(unnamed->path, sizeof(unnamed->path), "%s/" FILE_NAME, options->path);
-    unnamed->file = open(next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (unnamed->file < 0) {
+    const int file = open(next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+    if (file < 0) {
         return fail_errno(errno, "create %s", next);
     }
+    feed_unnamed_close(unnamed);
+    unnamed->file = file;
+    unnamed->size = unnamed->synced_size = 0;
+    unnamed->loss = OK;
     unnamed->keeps = true;
     unnamed->is_starting = true;
     struct status status = submit_kept(unnamed->path, options, saved, link);
@@ -207,6 +219,15 @@ struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_option
     }
     (void)failed(file_sync_folder(options->path)); /* Not every file system can. */
     return is_submitted && status.code == STATUS_FULL ? append_to_old(unnamed) : status;
+}
+
+struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
+                                struct slice saved, struct feed_link *link)
+{
+    options->mail_logs.on_unnamed = options->follow ? on_line : NULL;
+    options->mail_logs.unnamed_context = unnamed;
+    unnamed->told_ms = clock_monotonic_ms();
+    return options->mail_logs.is_open ? feed_unnamed_submit(unnamed, options, saved, link) : OK;
 }
 
 struct status feed_unnamed_sync(struct feed_unnamed *unnamed)

@@ -1,6 +1,7 @@
 /*
  * Lines of hosts that have no serial number. The host is named on standard error. Received syslog exists
- * nowhere else, so its lines are also kept in a file of the spool, which is read again at every start.
+ * nowhere else, so its lines are also kept in a file of the spool, which is read again at every start. Lines that are not
+ * admitted yet (feed_admission.h) wait in the same file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -32,6 +33,15 @@ struct feed_unnamed {
  * now. `saved` is the context of the checkpoint, whose lock must be held. After a failure all are still kept. */
 MUST_USE struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
                                          struct slice saved, struct feed_link *link);
+
+/* Read the kept lines again, with the same promises. */
+MUST_USE struct status feed_unnamed_submit(struct feed_unnamed *unnamed,
+                                           const struct feed_options *options, struct slice saved,
+                                           struct feed_link *link);
+
+/* Keep a line for another reason. Now and then, standard error gets `advice`, with `subject` and `end` behind it. */
+void feed_unnamed_keep(struct feed_unnamed *unnamed, struct slice line, struct slice subject,
+                       const char *advice, const char *end);
 
 /* Kept lines must be on disk before the spool files that they came from are removed. */
 MUST_USE struct status feed_unnamed_sync(struct feed_unnamed *unnamed);

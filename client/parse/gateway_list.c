@@ -14,6 +14,7 @@ bool gateway_list_next(struct slice *gateways, struct mail_serial *out)
     }
     out->serial = slice_take_until(gateways, ",");
     out->host = slice_take_until(&out->serial, "=");
+    out->serial = slice_before_any(out->serial, "@");
     return true;
 }
 

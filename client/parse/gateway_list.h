@@ -1,7 +1,7 @@
 /*
  * The gateways and time zones that `muster setup` keeps in the cluster, for syslog receivers and imports alike.
  *
- *     gateways   esa1=SERIAL,esa2=SERIAL
+ *     gateways   esa1=SERIAL,esa2=SERIAL@192.0.2.1@192.0.2.2
  *     zones      Europe/Berlin,esa2=Asia/Tokyo
  *
  * A zone names its gateway by host or serial number. The zone without a name holds for the other gateways.
@@ -13,7 +13,7 @@
 
 #include "mail_appliances.h"
 
-/* Take the next gateway off the list. False at the end. */
+/* Take the next gateway off the list, without its addresses. False at the end. */
 bool gateway_list_next(struct slice *gateways, struct mail_serial *out);
 
 struct gateway_zone {

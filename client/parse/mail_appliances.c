@@ -165,11 +165,11 @@ struct status mail_appliances_find(struct mail_appliances *all, struct slice hos
     return add(all, host, position, out);
 }
 
-struct status mail_appliances_name(struct mail_appliances *all, struct slice serial,
-                                   uint64_t position, struct mail_appliance **appliance)
+struct status mail_appliances_replace(struct mail_appliances *all, struct slice serial,
+                                      uint64_t position, struct mail_appliance **appliance)
 {
     struct mail_appliance *known = *appliance;
-    if (known->is_given || slice_equal(slice_of(known->context.serial), serial)) {
+    if (slice_equal(slice_of(known->context.serial), serial)) {
         return OK;
     }
     mail_appliances_note(all, known, position);
@@ -192,12 +192,21 @@ struct status mail_appliances_name(struct mail_appliances *all, struct slice ser
     struct status status = add(all, host_of(known), position, appliance);
     if (!failed(status)) {
         struct mail_appliance *next = *appliance;
+        if (known->is_given) {
+            next->context = known->context;
+        }
         (void)slice_to_text(serial, next->context.serial, sizeof(next->context.serial));
         next->context.year = known->context.year;
         number_appliance(all, next);
     }
     known->is_current = failed(status);
     return status;
+}
+
+struct status mail_appliances_name(struct mail_appliances *all, struct slice serial,
+                                   uint64_t position, struct mail_appliance **appliance)
+{
+    return (*appliance)->is_given ? OK : mail_appliances_replace(all, serial, position, appliance);
 }
 
 void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appliance *appliance,

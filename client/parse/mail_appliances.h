@@ -41,6 +41,9 @@ struct mail_logs_context {
     /* Nor these: whether somebody named the rules, and the time of a header that is yet to be compared with them. */
     bool are_rules_named;
     struct mail_time header_time;
+    /* Nor the offset that a syslog receiver has measured for the current line. It replaces the rules. */
+    bool is_measured;
+    int64_t measured_s;
 };
 
 /* Of all appliances, as a checkpoint keeps them. The one without a host is the last while its header holds:
@@ -130,6 +133,11 @@ MUST_USE struct status mail_appliances_find(struct mail_appliances *all, struct 
  * replaces it. STATUS_FULL as above. */
 MUST_USE struct status mail_appliances_name(struct mail_appliances *all, struct slice serial,
                                             uint64_t position, struct mail_appliance **appliance);
+
+/* The same for a host whose serial is from the options: it had or has another one. */
+MUST_USE struct status mail_appliances_replace(struct mail_appliances *all, struct slice serial,
+                                               uint64_t position,
+                                               struct mail_appliance **appliance);
 
 /* What the options give as the serial of a host; empty if nothing. */
 struct slice mail_appliances_given(const struct mail_appliances *all, struct slice host);

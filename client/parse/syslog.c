@@ -332,9 +332,38 @@ struct slice syslog_line_host(struct slice line)
 {
     struct mail_time time;
     struct slice host;
-    bool found =
-        mail_time_scan(&line, &time) && scan_word(&line, &host) && slice_begins(line, "-:");
+    bool found = mail_time_scan(&line, &time) && scan_word(&line, &host) &&
+                 (slice_begins(line, "-:") || slice_begins(line, "-/"));
     return found ? host : (struct slice){0};
+}
+
+static void replace_bytes(char *text, size_t size, char from, char to)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] == from) {
+            text[i] = to;
+        }
+    }
+}
+
+/* No time or host has ": " or " -/", so nothing that a sender has written is taken for the stamp. */
+struct syslog_stamp syslog_line_stamp(struct slice line)
+{
+    struct syslog_stamp stamp = {0};
+    struct slice front;
+    struct slice skipped;
+    struct slice address;
+    if (!scan_until(&line, ": ", &front) || !scan_until(&front, " -/", &skipped)) {
+        return stamp;
+    }
+    stamp.size = front.size + 1;
+    if (!scan_until(&front, "/", &address) ||
+        !slice_to_text(address, stamp.address, sizeof stamp.address) ||
+        !scan_number(&front, INT64_MAX, &stamp.arrival_ms)) {
+        return (struct syslog_stamp){0};
+    }
+    replace_bytes(stamp.address, address.size, '_', ':');
+    return stamp;
 }
 
 struct syslog_header syslog_scan_header(struct slice *message)
@@ -369,7 +398,10 @@ void syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
     append_text(out, time);
     buffer_append(out, " ", 1);
     append_text(out, host);
-    buffer_append(out, " -: ", 4);
+    const size_t stamp_begin = out->size;
+    buffer_print(out, " -/%.*s/%llu", (int)strcspn(peer, "%"), peer, (unsigned long long)now_ms);
+    replace_bytes((char *)out->data + stamp_begin, out->size - stamp_begin, ':', '_');
+    buffer_append(out, ": ", 2);
     append_text(out, scan_trim(rest));
     buffer_append(out, "\n", 1);
 }

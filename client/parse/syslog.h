@@ -14,6 +14,7 @@
 #ifndef SYSLOG_H
 #define SYSLOG_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -92,12 +93,22 @@ static inline bool syslog_scan_mark(struct slice *rest, struct syslog_header *ou
 }
 
 /*
- * Append a message as "TIME HOST -: TEXT", with a line end. What it does not say is when it came and from
- * `peer`, the sender's address.
+ * Append a message as "TIME HOST -STAMP: TEXT", with a line end. A message without a time or a host gets `now_ms`, or
+ * `peer`, the sender's address. The stamp always has both, as in "/192.0.2.1/1583143200000". It stands where readers
+ * expect a log's name, so the colons of an IPv6 address are written as underscores.
  */
 void syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out);
 
 /* The host of such a line; empty for any other line. */
 struct slice syslog_line_host(struct slice line);
+
+struct syslog_stamp {
+    char address[INET6_ADDRSTRLEN];
+    uint64_t arrival_ms;
+    size_t size; /* Bytes that it takes in the line. */
+};
+
+/* All zero if the line has none. Releases before 0.9.0 wrote none. */
+struct syslog_stamp syslog_line_stamp(struct slice line);
 
 #endif

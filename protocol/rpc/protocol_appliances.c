@@ -79,6 +79,9 @@ static const struct codec_field health_fields[] = {
     CODEC_OPTIONAL(struct rpc_feed_health, 12, is_ahead, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_feed_health, 13, lines_unread, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_feed_health, 14, unread_host, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 15, stranger, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 16, acceptance, CODEC_TEXT, RPC_ACCEPTANCE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 17, zoneless_serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
 };
 const struct codec rpc_feed_health_codec =
     CODEC(struct rpc_feed_health, "feed_health", health_fields);

@@ -5,6 +5,8 @@
  */
 #include "protocol/setup_messages.h"
 
+#include "base/text.h"
+
 static const struct codec_field setup_fields[] = {
     CODEC_OPTIONAL(struct rpc_setup, 1, syslog, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_setup, 2, gateways, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
@@ -19,6 +21,9 @@ const struct codec rpc_setup_codec = CODEC(struct rpc_setup, "setup", setup_fiel
 
 uint64_t rpc_setup_level(const struct rpc_setup *answers)
 {
+    if (slice_has(answers->gateways, "@")) {
+        return RPC_SETUP_SENDERS_LEVEL;
+    }
     if (answers->page_name.size > 0) {
         return RPC_SETUP_NAME_LEVEL;
     }

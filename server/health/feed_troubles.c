@@ -34,11 +34,34 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
     place->health.unnamed_host = (struct slice){0};
     place->health.unread_host = (struct slice){0};
     place->health.shifted_serial = (struct slice){0};
+    place->health.stranger = (struct slice){0};
+    place->health.acceptance = (struct slice){0};
+    place->health.zoneless_serial = (struct slice){0};
+    (void)slice_to_text(health->stranger, place->stranger, sizeof place->stranger);
+    (void)slice_to_text(health->acceptance, place->acceptance, sizeof place->acceptance);
+    (void)slice_to_text(health->zoneless_serial, place->zoneless_serial,
+                        sizeof place->zoneless_serial);
     (void)slice_to_text(health->unnamed_host, place->unnamed_host, sizeof place->unnamed_host);
     (void)slice_to_text(health->unread_host, place->unread_host, sizeof place->unread_host);
     (void)slice_to_text(health->shifted_serial, place->shifted_serial,
                         sizeof place->shifted_serial);
     place->until_ms = rpc_feed_is_well(health) ? 0 : monotonic_ms + FEED_TROUBLES_LAST_MS;
+}
+
+static void list_waiting(const struct feed_trouble *one, struct problem_list *list)
+{
+    if (one->stranger[0] != '\0') {
+        topic_of(list, "feed-sender", slice_of(one->source));
+        add(list, CODE_PROBLEM_FEED_SENDER,
+            VALUES(.feed = slice_of(one->source), .other = slice_of(one->stranger),
+                   .name = slice_before_any(slice_of(one->acceptance), "="),
+                   .detail = slice_of(one->acceptance)));
+    }
+    if (one->zoneless_serial[0] != '\0') {
+        topic_of(list, "feed-no-zone", slice_of(one->source));
+        add(list, CODE_PROBLEM_FEED_NO_ZONE,
+            VALUES(.feed = slice_of(one->source), .name = slice_of(one->zoneless_serial)));
+    }
 }
 
 static void list_trouble(const struct feed_trouble *one, struct problem_list *list)
@@ -158,6 +181,7 @@ void feed_troubles_list(const struct feed_troubles *troubles, struct codec_list 
         if (one->until_ms <= monotonic_ms) {
             continue;
         }
+        list_waiting(one, list);
         list_trouble(one, list);
         if (one->health.connections_cut > 0 && one->health.messages_lost == 0) {
             list_cut(troubles, one, appliances, monotonic_ms, list);

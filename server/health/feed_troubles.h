@@ -23,6 +23,9 @@ struct feed_trouble {
     char unnamed_host[RPC_NAME_SIZE_MAX + 1];
     char unread_host[RPC_NAME_SIZE_MAX + 1];
     char shifted_serial[RECORD_SERIAL_SIZE_MAX + 1];
+    char stranger[RPC_NAME_SIZE_MAX + 1];
+    char acceptance[RPC_ACCEPTANCE_SIZE_MAX + 1];
+    char zoneless_serial[RECORD_SERIAL_SIZE_MAX + 1];
     /* Without its texts. */
     struct rpc_feed_health health;
     /* Monotonic; the place is free from then on. */

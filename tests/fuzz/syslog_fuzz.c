@@ -1,6 +1,6 @@
 /*
  * Fuzzing syslog from the network: however a stream is cut into chunks, the same messages come of it, each is
- * written as one line, and no more than one of them is kept.
+ * written as one line with its true sender, and no more than one of them is kept.
  *
  * The first byte chooses the size of the chunks.
  *
@@ -10,9 +10,21 @@
 #include <string.h>
 
 #include "base/crc32c.h"
+#include "feed/feed_clocks.h"
 #include "fuzz_input.h"
 #include "line_reader.h"
 #include "syslog.h"
+
+/* The bytes as a line of a spool, or of what a receiver has learnt. */
+static void read_as_saved(struct slice line)
+{
+    static struct feed_senders senders;
+    static struct feed_clocks clocks;
+    senders.count = clocks.count = 0;
+    (void)syslog_line_stamp(line);
+    feed_senders_read(&senders, line);
+    feed_clocks_read(&clocks, line);
+}
 
 static void on_message(void *context, struct slice message)
 {
@@ -20,9 +32,11 @@ static void on_message(void *context, struct slice message)
     struct buffer line = {0};
     syslog_write_line(message, "192.0.2.1", UINT64_C(1583143200000), &line);
     if (memchr(line.data, '\n', line.size) != line.data + line.size - 1 ||
-        line.size > LINE_SIZE_MAX) {
+        line.size > LINE_SIZE_MAX ||
+        strcmp(syslog_line_stamp(buffer_slice(&line)).address, "192.0.2.1") != 0) {
         abort();
     }
+    read_as_saved(message);
     *crc = crc32c(*crc, buffer_slice(&line));
     buffer_release(&line);
 }

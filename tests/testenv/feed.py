@@ -65,10 +65,11 @@ def connect(port: int) -> socket.socket:
 class Service:
     """A muster-feed in the background. What it prints is in `log`."""
 
-    def __init__(self, world: World, name: str, *arguments: object) -> None:
+    def __init__(self, world: World, name: str, *arguments: object, environment: dict[str, str] | None = None) -> None:
         self.name = name
         self.log = pathlib.Path(world.directory, f"feed-{name}.log")
-        self.process = world.spawn([world.program("muster-feed"), "-o", "json", *map(str, arguments)], self.log)
+        self.process = world.spawn([world.program("muster-feed"), "-o", "json", *map(str, arguments)], self.log,
+                                   environment)
 
     def says(self, words: str) -> None:
         wait_for(f"the feed of {self.name} says '{words}'", lambda: words in self.log.read_text())

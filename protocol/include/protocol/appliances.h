@@ -81,6 +81,8 @@ struct rpc_appliance_lines {
 };
 extern const struct codec rpc_appliance_lines_codec;
 
+#define RPC_ACCEPTANCE_SIZE_MAX 600
+
 /* What goes wrong at a feed that runs as a service. */
 struct rpc_feed_health {
     /* Which feed: "HOST:PATH". */
@@ -113,6 +115,12 @@ struct rpc_feed_health {
     uint64_t lines_unread;
     /* With `lines_unread`: the name or address of that host, if it is known. */
     struct slice unread_host;
+    /* An address whose lines wait, because they name an appliance that has other addresses. */
+    struct slice stranger;
+    /* With `stranger`: the "HOST=SERIAL@ADDRESS@ADDRESS" that would accept it. */
+    struct slice acceptance;
+    /* An appliance without a stated time zone, whose lines wait until its offset is measured. */
+    struct slice zoneless_serial;
 };
 extern const struct codec rpc_feed_health_codec;
 
@@ -120,7 +128,8 @@ static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
            health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0 &&
-           health->kept_mib == 0 && health->shift_minutes == 0 && health->lines_unread == 0;
+           health->kept_mib == 0 && health->shift_minutes == 0 && health->lines_unread == 0 &&
+           health->stranger.size == 0 && health->zoneless_serial.size == 0;
 }
 
 struct rpc_appliance_report {

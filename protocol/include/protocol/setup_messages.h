@@ -11,6 +11,8 @@
 #define RPC_SETUP_TEXT_SIZE_MAX 4096
 #define RPC_SETUP_COPY_LEVEL 5 /* From which on a cluster keeps `smtp` and `copy_to`. */
 #define RPC_SETUP_NAME_LEVEL 8 /* From this level on, a cluster keeps `page_name`. */
+#define RPC_SETUP_SENDERS_LEVEL                                                                    \
+    9 /* Older tools would take a gateway's addresses for its serial number. */
 
 /* Begins the serial number that musterd derives for a host that is no appliance. */
 #define RPC_SERVER_SERIAL_PREFIX "server-"
@@ -30,7 +32,7 @@ struct rpc_setup {
 };
 extern const struct codec rpc_setup_codec;
 
-/* The feature level that a cluster needs to keep the answers beyond the first five; 0 if they are empty. */
+/* The feature level that a cluster needs to keep the gateways' addresses, and the answers beyond the first five; 0 if there are none. */
 uint64_t rpc_setup_level(const struct rpc_setup *answers);
 
 struct rpc_setup_view {

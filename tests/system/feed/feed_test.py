@@ -95,7 +95,7 @@ class Site:
                        stderr=subprocess.DEVNULL)
         process = self.spawn(self.command("spool", *options, *args, "--listen-certificate", self.path("cert"),
                                           "--listen-key", self.path("key"), "--serial", "esa0=S0", "--serial",
-                                          "esa1=S1,127.0.0.1=S2"),
+                                          "esa1=S1,127.0.0.1=S2", "--default-timezone=UTC"),
                              stdout=subprocess.PIPE, stderr=subprocess.PIPE if args else None)
 
         def is_open():
@@ -347,7 +347,7 @@ def test_syslog_outlasts_a_kill(site: Site) -> None:
         for name in os.listdir(site.path("spool")):
             if name.startswith("syslog."):
                 with open(site.path("spool/" + name), "rb") as file:
-                    size += file.read().count(b" -: ")
+                    size += file.read().count(b" -/")
         return size
     send(0, half)
     wait_until("the first half", lambda: spooled() == 2 * half, process)
@@ -532,6 +532,7 @@ def test_options_without_effect_are_refused(site: Site) -> None:
     site.push(".", {"one": message(1)})
     for word, *args in [("tls:PORT", "--listen=tcp:127.0.0.1:0", "--listen-ca=ca"),
                         ("tls:PORT", "--listen=udp:127.0.0.1:0", "--listen-certificate=c", "--listen-key=k"),
+                        ("NUMBER@ADDRESS", "--serial=esa1=A@192.0.2"),
                         ("tls:PORT", "--listen-ca=ca"), ("--address", "--ca=ca"),
                         ("--address", "--certificate=c", "--key=k"),
                         ("no-file", "--address=127.0.0.1:0", "--certificate=no-file", "--key=no-file")]:

@@ -39,7 +39,7 @@ def messages(first: int, count: int, padding: int = 0) -> bytes:
 
 
 def spooled(data: bytes) -> bytes:
-    """Syslog messages from this host as the spool keeps them."""
+    """Syslog messages from this host as a spool of 0.8.0 keeps them."""
     return data.replace(b"<14>", b"").replace(b" Info:", b" 127.0.0.1 -: Info:")
 
 
@@ -56,7 +56,7 @@ class Receiver:
     def start(self, *options: str) -> None:
         self.runs += 1
         self.service = Service(
-            self.world, str(self.runs), "--socket", socket_of(self.world), "--serial=127.0.0.1=S",
+            self.world, str(self.runs), "--socket", socket_of(self.world), "--serial=127.0.0.1=S", "--timezone=UTC",
             f"--listen=tcp:127.0.0.1:{self.port}", f"--listen=udp:127.0.0.1:{self.port}", *options, self.disk / "spool")
 
     def connect(self) -> socket.socket:

@@ -12,6 +12,7 @@
 
 #define PEER "192.0.2.9"
 #define NOW_MS UINT64_C(1583143200000) /* 2020-03-02T10:00:00Z */
+#define STAMP " -/" PEER "/1583143200000: "
 
 static const struct {
     const char *name;
@@ -19,32 +20,32 @@ static const struct {
     const char *line;
 } forms[] = {
     {"an appliance says no host", "<166>Mar  2 10:00:00 mail_logs: Info: MID 5 queued",
-     "Mar  2 10:00:00 192.0.2.9 -: mail_logs: Info: MID 5 queued\n"},
+     "Mar  2 10:00:00 192.0.2.9" STAMP "mail_logs: Info: MID 5 queued\n"},
     {"with its host", "<166>Mar  2 10:00:00 esa1.example.com mail_logs: Info: MID 5 queued",
-     "Mar  2 10:00:00 esa1.example.com -: mail_logs: Info: MID 5 queued\n"},
+     "Mar  2 10:00:00 esa1.example.com" STAMP "mail_logs: Info: MID 5 queued\n"},
     {"two times", "<166>Mar  2 10:00:00 esa1 Mon Mar  2 10:00:00 2020 Info: MID 5 queued",
-     "Mar  2 10:00:00 esa1 -: Mon Mar  2 10:00:00 2020 Info: MID 5 queued\n"},
+     "Mar  2 10:00:00 esa1" STAMP "Mon Mar  2 10:00:00 2020 Info: MID 5 queued\n"},
     {"two times, no host", "<166>Mar  2 10:00:00 Mon Mar  2 10:00:00 2020 Info: MID 5 queued",
-     "Mar  2 10:00:00 192.0.2.9 -: Mon Mar  2 10:00:00 2020 Info: MID 5 queued\n"},
+     "Mar  2 10:00:00 192.0.2.9" STAMP "Mon Mar  2 10:00:00 2020 Info: MID 5 queued\n"},
     {"no time", "<166>mail_logs: Info: MID 5 queued",
-     "2020-03-02T10:00:00.000Z 192.0.2.9 -: mail_logs: Info: MID 5 queued\n"},
+     "2020-03-02T10:00:00.000Z 192.0.2.9" STAMP "mail_logs: Info: MID 5 queued\n"},
     {"no priority", "Mar  2 10:00:00 2001:db8::1 mail_logs: Info: MID 5 queued",
-     "Mar  2 10:00:00 2001:db8::1 -: mail_logs: Info: MID 5 queued\n"},
+     "Mar  2 10:00:00 2001:db8::1" STAMP "mail_logs: Info: MID 5 queued\n"},
     {"CEF", "<134>Mar  2 10:00:00 CEF:0|Cisco|C390|14|X|Y|5|a=b",
-     "Mar  2 10:00:00 192.0.2.9 -: CEF:0|Cisco|C390|14|X|Y|5|a=b\n"},
+     "Mar  2 10:00:00 192.0.2.9" STAMP "CEF:0|Cisco|C390|14|X|Y|5|a=b\n"},
     {"access log", "<134>Mar  2 10:00:00 1278096903.150 97 192.0.2.28 TCP_MISS/200 8187",
-     "Mar  2 10:00:00 192.0.2.9 -: 1278096903.150 97 192.0.2.28 TCP_MISS/200 8187\n"},
+     "Mar  2 10:00:00 192.0.2.9" STAMP "1278096903.150 97 192.0.2.28 TCP_MISS/200 8187\n"},
     {"RFC 5424", "<166>1 2020-03-02T10:00:00.123+09:00 esa1 mail_logs 12 - - Info: MID 5 queued",
-     "2020-03-02T10:00:00.123+09:00 esa1 -: Info: MID 5 queued\n"},
+     "2020-03-02T10:00:00.123+09:00 esa1" STAMP "Info: MID 5 queued\n"},
     {"RFC 5424 with data", "<166>1 - - - - - [a b=\"]\\\"\"][c] \xEF\xBB\xBFInfo: MID 5 queued",
-     "2020-03-02T10:00:00.000Z 192.0.2.9 -: Info: MID 5 queued\n"},
+     "2020-03-02T10:00:00.000Z 192.0.2.9" STAMP "Info: MID 5 queued\n"},
     {"RFC 5424 cut in its data", "<166>1 - esa1 - - - [a b=\"c\\",
-     "2020-03-02T10:00:00.000Z esa1 -: \n"},
+     "2020-03-02T10:00:00.000Z esa1" STAMP "\n"},
     {"a forged line", "<166>Mar  2 10:00:00 esa1 a: b\nMar  2 10:00:00 esa2 -: c\r\n",
-     "Mar  2 10:00:00 esa1 -: a: b Mar  2 10:00:00 esa2 -: c\n"},
+     "Mar  2 10:00:00 esa1" STAMP "a: b Mar  2 10:00:00 esa2 -: c\n"},
     {"through Kiwi", "<166>Original Address=192.0.2.1 Mar  2 10:00:00 mail_logs: Info: MID 5",
-     "Mar  2 10:00:00 192.0.2.1 -: mail_logs: Info: MID 5\n"},
-    {"no header at all", "<166>1 ", "2020-03-02T10:00:00.000Z 192.0.2.9 -: \n"},
+     "Mar  2 10:00:00 192.0.2.1" STAMP "mail_logs: Info: MID 5\n"},
+    {"no header at all", "<166>1 ", "2020-03-02T10:00:00.000Z 192.0.2.9" STAMP "\n"},
 };
 
 static void test_forms(void **state)
@@ -64,6 +65,21 @@ static void test_forms(void **state)
         }
         buffer_release(&out);
     }
+}
+
+static void test_stamps(void **state)
+{
+    struct buffer out = {0};
+    (void)state;
+    syslog_write_line(slice_of("<22>Mar  2 10:00:00 esa1 -/192.0.2.1/5: text"), "2001:db8::1",
+                      NOW_MS, &out);
+    const struct syslog_stamp stamp = syslog_line_stamp(buffer_slice(&out));
+    assert_string_equal(stamp.address, "2001:db8::1");
+    assert_int_equal(stamp.arrival_ms, NOW_MS);
+    assert_int_equal(stamp.size, strlen("/2001:db8::1/1583143200000"));
+    assert_int_equal(syslog_line_stamp(slice_of("Mar  2 10:00:00 esa1 -: a -/192.0.2.1/5: b")).size,
+                     0);
+    buffer_release(&out);
 }
 
 static void on_message(void *context, struct slice message)
@@ -146,9 +162,8 @@ static void test_long_messages(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_forms),
-        cmocka_unit_test(test_framing),
-        cmocka_unit_test(test_broken_off),
+        cmocka_unit_test(test_forms),         cmocka_unit_test(test_stamps),
+        cmocka_unit_test(test_framing),       cmocka_unit_test(test_broken_off),
         cmocka_unit_test(test_long_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
