@@ -43,6 +43,7 @@ add_room(client
         assemble/input.c
         assemble/line_log.c
         assemble/mail_zones.c
+        assemble/mail_claim.c
         assemble/mail_clock.c
         assemble/mail_connections.c
         assemble/mail_content.c
@@ -77,10 +78,12 @@ add_room(client
         tail/siem_sort.c
         tail/zip_end.c
         feed/feed_batch.c
+        feed/feed_clocks.c
         feed/feed_gaps.c
         feed/feed_gaps_file.c
         feed/feed_link.c
         feed/feed_old.c
+        feed/feed_senders.c
         feed/feed_shifts.c
         feed/feed_unread.c
         feed/syslog_losses.c
@@ -258,6 +261,7 @@ add_dependencies(muster muster-mime)
 
 add_program(muster-feed
     SOURCES
+        feed/feed_admission.c
         feed/feed_kept.c
         feed/feed_losses.c
         feed/feed_mixture.c

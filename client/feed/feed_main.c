@@ -13,7 +13,8 @@
  *
  * Archives and exports reach the input as plain lines, too (tail/log_stage.h).
  *
- * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h).
+ * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h). Its lines are
+ * read only from their appliances' own addresses, and when their times are certain (feed_admission.h).
  *
  * A message of which this receiver has missed the beginning is delayed a little, so that a second
  * receiver's whole record is stored first, and the part is a duplicate.
@@ -37,6 +38,7 @@
 #include "assemble/input.h"
 #include "base/clock.h"
 #include "client/json_view.h"
+#include "feed_admission.h"
 #include "feed_batch.h"
 #include "feed_gaps_file.h"
 #include "feed_kept.h"
@@ -87,6 +89,9 @@ struct feed {
     uint64_t parts_due_ms;
     struct feed_link link;
     struct feed_unnamed unnamed;
+    struct feed_admission *admission; /* NULL: nothing is listened to. */
+    struct buffer context;            /* Of the last checkpoint. */
+    uint64_t listening_ms;            /* No line of this run has arrived earlier. */
     struct feed_losses losses;
     struct feed_kept kept;
     struct feed_mixture mixture;
@@ -131,6 +136,7 @@ static void send_report(struct feed *feed, bool is_final)
     struct rpc_feed_health *health = &feed->report.health;
     if (feed->syslog != NULL) {
         health->is_full = syslog_server_is_full(feed->syslog);
+        feed_admission_report(feed->admission, health);
         feed_gaps_report(&feed->gaps, health);
         feed_unread_report(&feed->unread, clock_now_ms(), health);
         feed_shifts_report(&feed->shifts, clock_now_ms(), health);
@@ -316,7 +322,7 @@ static void on_line(void *context, const struct mail_line *line)
 {
     struct feed *feed = context;
     feed_report_on_line(&feed->report, line);
-    /* The kept lines of feed_unnamed.h come first, and have no place in the log. */
+    /* The kept lines of feed_unnamed.h have no place in the log. */
     if (feed->counts == NULL) {
         return;
     }
@@ -359,7 +365,6 @@ static struct status write_checkpoint(struct feed *feed, uint64_t position, stru
 static struct status save(struct feed *feed)
 {
     uint64_t position = 0;
-    struct buffer bytes = {0};
     if (feed->follow == NULL) {
         return OK;
     }
@@ -377,7 +382,8 @@ static struct status save(struct feed *feed)
     for (size_t i = 0; i < feed->sent_count; i++) {
         unsafe = feed->sent[i].position < unsafe ? feed->sent[i].position : unsafe;
     }
-    struct status status = input_checkpoint(feed->input, unsafe, &position, &bytes);
+    buffer_clear(&feed->context);
+    struct status status = input_checkpoint(feed->input, unsafe, &position, &feed->context);
     position = position < feed->position_min ? feed->position_min : position;
     uint64_t now_ms = clock_monotonic_ms();
     feed_gaps_note_checkpoint(&feed->gaps, position, log_follow_position(feed->follow));
@@ -386,12 +392,11 @@ static struct status save(struct feed *feed)
                   (feed->is_unsaved && now_ms - feed->saved_ms >= SAVE_EVERY_MS);
     feed->saved_ms = now_ms;
     if (!failed(status) && is_due) {
-        status = write_checkpoint(feed, position, buffer_slice(&bytes));
+        status = write_checkpoint(feed, position, buffer_slice(&feed->context));
     } else if (!feed->is_unsaved) {
         /* A failure shows with the next checkpoint. */
         (void)failed(feed_gaps_file_save(&feed->gaps_file, &feed->gaps, stop != 0));
     }
-    buffer_release(&bytes);
     return status;
 }
 
@@ -706,6 +711,17 @@ static bool may_arrive(struct feed *feed)
     return waits && now_ms - feed->waiting_ms < ARRIVAL_MAX_MS;
 }
 
+/* The waiting lines have a reader of their own, which needs the link to itself. */
+static struct status read_waiting(struct feed *feed)
+{
+    const struct mail_logs_counts *counts = feed->counts;
+    feed->counts = NULL;
+    const struct status status =
+        feed_admission_catch_up(feed->admission, buffer_slice(&feed->context), &feed->link);
+    feed->counts = counts;
+    return status;
+}
+
 /* All that is there is read: nothing must wait in the batch for more to come. */
 static struct status catch_up(struct feed *feed)
 {
@@ -719,6 +735,9 @@ static struct status catch_up(struct feed *feed)
         send_gaps(feed, false);
     }
     status = failed(status) ? status : save(feed);
+    if (!failed(status) && feed->admission != NULL) {
+        status = read_waiting(feed);
+    }
     if (!failed(status) && feed->options.follow && !may_arrive(feed)) {
         status = remove_files(feed, true);
     }
@@ -922,6 +941,10 @@ static struct status open_file(struct feed *feed, const char *path, struct buffe
     if (!failed(status) && !feed->options.dry_run) {
         status = feed_gaps_file_open(&feed->gaps_file, feed->options.checkpoint_path, &feed->gaps);
     }
+    if (!failed(status) && feed->syslog != NULL) {
+        status = feed_admission_open(&feed->options, &feed->unnamed, feed->listening_ms,
+                                     &feed->admission);
+    }
     if (failed(status)) {
         return status;
     }
@@ -940,6 +963,7 @@ static struct status open_log(struct feed *feed)
         feed_report_name(&feed->report, feed->options.path);
     }
     if (feed->options.syslog.door_count > 0) {
+        feed->listening_ms = clock_now_ms();
         status = syslog_server_start(&feed->options.syslog, feed->options.path, &feed->syslog);
     }
     const char *path = feed->options.path;
@@ -1035,6 +1059,8 @@ int main(int argc, char **argv)
     feed_stdin_close(&feed.pipe);
     input_destroy(feed.input);
     feed_unnamed_close(&feed.unnamed);
+    feed_admission_close(feed.admission);
+    buffer_release(&feed.context);
     log_follow_close(feed.follow);
     feed_options_release(&feed.options);
     if (feed.watch >= 0) {

@@ -348,11 +348,11 @@ static void on_datagram_room(uv_handle_t *socket, size_t suggested, uv_buf_t *ou
 
 /* -------------------------------------------------------------------------------------- TCP, TLS */
 
-/* Whether a line is "TIME HOST -: TEXT". This is faster than syslog_line_host(), which reads the time. */
+/* Whether a line is "TIME HOST -STAMP: TEXT". This is faster than syslog_line_host(), which reads the time. */
 static bool has_host(struct slice line, const char *host)
 {
     const size_t size = strlen(host);
-    const char *end = memmem(line.data, line.size, " -: ", 4);
+    const char *end = memmem(line.data, line.size, " -/", 3);
     return end != NULL && (size_t)(end - (const char *)line.data) > size &&
            *(end - size - 1) == ' ' && memcmp(end - size, host, size) == 0;
 }

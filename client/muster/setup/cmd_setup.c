@@ -344,7 +344,7 @@ const struct cli_command setup_commands[] = {
                        "Read that password from FILE, or from stdin if it is -"),
             CLI_LIST("--syslog", "tcp:PORT,udp:PORT|off",
                      "Receive mail logs here (default tcp:514, once there is a gateway)"),
-            CLI_LIST("--gateway", "HOST=SERIAL",
+            CLI_LIST("--gateway", "HOST=SERIAL[@ADDRESS]",
                      "Add a gateway that sends syslog; HOST= removes it. Can be repeated"),
             CLI_LIST("--timezone", "NAME",
                      "Zone of the --gateway, else the default; or esa1=Asia/Tokyo,esa2=+01:00"),

@@ -54,11 +54,9 @@ static bool is_below(const struct setup *setup, uint64_t level)
 /* By its host name or its serial number, as muster-feed finds a zone. */
 static bool is_gateway(struct slice gateways, struct slice name)
 {
-    struct slice item;
-    struct slice host;
-    while (setup_next_item(&gateways, &item)) {
-        if (scan_until(&item, "=", &host) &&
-            (mail_host_is_same(host, name) || mail_host_is_same(item, name))) {
+    struct mail_serial gateway;
+    while (gateway_list_next(&gateways, &gateway)) {
+        if (mail_host_is_same(gateway.host, name) || mail_host_is_same(gateway.serial, name)) {
             return true;
         }
     }
@@ -91,11 +89,10 @@ struct status setup_check_zones(const struct setup *setup, struct slice gateways
 /* The first host with this serial number; empty if there is none. */
 static struct slice find_host(struct slice gateways, struct slice serial)
 {
-    struct slice item;
-    struct slice host;
-    while (setup_next_item(&gateways, &item)) {
-        if (scan_until(&item, "=", &host) && slice_equal(item, serial)) {
-            return host;
+    struct mail_serial gateway;
+    while (gateway_list_next(&gateways, &gateway)) {
+        if (slice_equal(gateway.serial, serial)) {
+            return gateway.host;
         }
     }
     return (struct slice){0};
@@ -104,15 +101,14 @@ static struct slice find_host(struct slice gateways, struct slice serial)
 /* Not an error, since a gateway may have two names. */
 static void warn_of_shared_serials(struct slice gateways)
 {
-    struct slice serial;
-    struct slice host;
-    while (setup_next_item(&gateways, &serial) && scan_until(&serial, "=", &host)) {
-        const struct slice other = find_host(gateways, serial);
+    struct mail_serial gateway;
+    while (gateway_list_next(&gateways, &gateway)) {
+        const struct slice other = find_host(gateways, gateway.serial);
         if (other.size > 0) {
             (void)fprintf(stderr,
                           "Warning: %.*s and %.*s have the same serial number. Unless they are one "
                           "gateway, correct it: their messages could replace each other.\n",
-                          SLICE_ARG(host), SLICE_ARG(other));
+                          SLICE_ARG(gateway.host), SLICE_ARG(other));
         }
     }
 }
@@ -146,7 +142,7 @@ static void announce_zones(struct setup *setup, const struct rpc_setup *wanted)
         const struct slice zone = gateway_list_zone(wanted->timezone, &gateway).name;
         if (!is_gateway(stored->gateways, gateway.host) ||
             !slice_equal(zone, gateway_list_zone(stored->timezone, &gateway).name)) {
-            const struct slice shown = zone.size > 0 ? zone : slice_of("the receiving host's zone");
+            const struct slice shown = zone.size > 0 ? zone : slice_of("the zone that is measured");
             (void)setup_will(setup, "read the times of %.*s in %.*s", SLICE_ARG(gateway.host),
                              SLICE_ARG(shown));
         }

@@ -60,7 +60,7 @@ def all_at_once(cluster: Cluster, folder: pathlib.Path) -> None:
     events.touch()
     a, b, c = cluster.nodes  # Whichever leads: one feed loses its own node, the others their leader.
     feeds = [follow(a, "folder", str(pushed)), follow(b, "cef", "--format", "cef", str(events)),
-             follow(c, "syslog", "--listen", f"tcp:127.0.0.1:{port}", str(folder / "spool"),
+             follow(c, "syslog", "--listen", f"tcp:127.0.0.1:{port}", str(folder / "spool"), "--default-timezone=UTC",
                     *(f"--serial=esa{i}=S{i}" for i in range(APPLIANCES)))]
     expected = [(len(mail), mail_records, 1), (MESSAGES, MESSAGES, 0),
                 (APPLIANCES * len(mail), APPLIANCES * mail_records, APPLIANCES)]
@@ -159,7 +159,7 @@ def test_lines_without_a_serial_number_are_kept(cluster: Cluster) -> None:
     kept = spool / ".no-serial"
     lines = [("new", "Start MID 5 ICID 7"), ("old", "Start MID 1 ICID 1"),  # A restart reads again from here.
              ("new", "MID 5 ICID 7 RID 0 To: <bob@corp.test>"), ("new", "Message finished MID 5 done")]
-    options = ("--listen", f"tcp:127.0.0.1:{port}", "--serial=old=OLD", str(spool))
+    options = ("--listen", f"tcp:127.0.0.1:{port}", "--serial=old=OLD", "--timezone=UTC", str(spool))
 
     def is_problem() -> bool:
         return any("has no serial number" in one["what"] for one in cluster.call("cluster.status").get("problems", []))

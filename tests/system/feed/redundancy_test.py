@@ -77,7 +77,8 @@ def role(site: Site) -> None:
 def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) -> None:
     """One receiver gets each part over a connection of its own, and is restarted in between."""
     port, spool = site.world.free_port(), site.folder / f"spool-{serial}-{node.name}"
-    options = (f"--format={form}", "--socket", node.socket, f"--serial=esa={serial}", f"--serial=127.0.0.1={serial}")
+    options = (f"--format={form}", "--socket", node.socket, f"--serial=esa={serial}", f"--serial=127.0.0.1={serial}",
+               "--default-timezone=UTC")
     for part in parts:
         receiver = site.start_feed(f"{serial}-{node.name}", *options, f"--listen=tcp:127.0.0.1:{port}", str(spool))
         with connect(port) as link:
@@ -117,7 +118,7 @@ def other_times(site: Site) -> None:
     """The lines have no time but that of their syslog headers, which differ between the receivers."""
     def send(node: Node, late_s: int, lines: list[str]) -> None:
         port, name = site.world.free_port(), f"times-{late_s}"
-        receiver = site.start_feed(name, "--socket", node.socket, "--serial=esa=TIMES",
+        receiver = site.start_feed(name, "--socket", node.socket, "--serial=esa=TIMES", "--timezone=UTC",
                                    f"--listen=tcp:127.0.0.1:{port}", str(site.folder / name))
         with connect(port) as link:
             link.sendall("".join(f"<14>{stamp(START + number // 3 + late_s)} esa log: Info: {line.split(' Info: ')[1]}"

@@ -80,6 +80,7 @@ def test_refusals_change_nothing(world: World) -> None:
                            ("--cluster hq --yes --gateway 'a=b --remove'", "--gateway takes HOST=SERIAL"),
                            ("--cluster hq --yes --notify 'a@b\nCOMMAND=id'", "--notify takes"),
                            ("--cluster hq --yes --syslog tcp:65536", "--syslog takes"),
+                           ("--cluster hq --yes --gateway a=b@192.0.2", "NUMBER@ADDRESS"),
                            ("--cluster hq --yes --gateway a=b --timezone Mars/Olympus", "Mars/Olympus"),
                            ("--cluster hq --yes --gateway a=b --timezone America/Indiana", "America/Indiana"),
                            ("--cluster hq --check --gateway a=b,c=d --timezone UTC --timezone +09:00", "HOST=ZONE"),
@@ -104,7 +105,7 @@ def test_refusals_change_nothing(world: World) -> None:
                                   ("administrator", "Administrator", "differ")):
         contains(host.run(f"echo {password} | muster setup --cluster hq --yes --admin {name} --password-file -",
                           expect=USAGE), words)
-    host.run("muster setup --cluster hq --check --gateway a.example=S1,b=S2 --timezone A=+09:00,s2=UTC")
+    host.run("muster setup --cluster hq --check --gateway a.example=S1,b=S2@192.0.2.1@::1 --timezone A=+09:00,s2=UTC")
     contains(host.run(f"{FIRST} --check"), "form the cluster hq", SYSLOG, f"{host.address}:7671")
     check_equal("a check would change", changed(host, f"{FIRST} --check"), True)
     check_equal("without a confirmation", changed(host, "muster setup --cluster hq", expect=USAGE), False)
