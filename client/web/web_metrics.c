@@ -45,6 +45,9 @@ static const char *judge_ready(const struct view *view)
     if (view->node.suspended) {
         return "suspended";
     }
+    if (slice_equal(view->cluster.not_storing, slice_of("left"))) {
+        return "left";
+    }
     if (!view->cluster.quorum) {
         return "no-quorum";
     }

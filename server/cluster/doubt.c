@@ -50,6 +50,9 @@ struct doubt {
     uint64_t called_at_ms;
     /* When a member last said whether a node is one (monotonic); 0: never. */
     uint64_t settled_at_ms;
+    /* A member that this node knows has said that this node is gone, and perhaps with certainty. */
+    bool is_told;
+    bool is_certain;
     /* Of the last doubt_hurry_by_token(). */
     bool is_check;
     char denial[RPC_TEXT_SIZE_MAX + 1];
@@ -105,8 +108,7 @@ static void on_forgotten(struct doubt *doubt, const struct rpc_standing *answer)
         daemon->removed = true;
         (void)slice_to_text(answer->reason, daemon->removed_reason, sizeof daemon->removed_reason);
         log_event(LOG_LEVEL_WARNING, "the cluster has removed this node",
-                  log_text("reason", daemon->removed_reason),
-                  log_text("remedy", "`muster cluster reset` makes it standalone"));
+                  log_text("reason", daemon->removed_reason));
         return;
     }
     fault_step(FAULT_LINEAGE_STAGED);
@@ -131,6 +133,22 @@ static bool is_superseded(struct daemon *daemon, const struct rpc_standing *answ
                       answer->lineage > cluster.lineage && answer->reason.size > 0;
     arena_release(&arena);
     return superseded;
+}
+
+static bool is_removed_in_own_lineage(struct daemon *daemon, const struct rpc_standing *answer)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster = {0};
+    const bool is_same = !failed(store_cluster(daemon->store, &arena, &cluster)) &&
+                         answer->lineage == cluster.lineage;
+    arena_release(&arena);
+    return is_same && answer->reason.size == 0 &&
+           slice_equal(answer->standing, slice_of("removed"));
+}
+
+bool doubt_is_removal_certain(const struct doubt *doubt)
+{
+    return doubt->is_certain && doubt->daemon->removed && !doubt->daemon->superseded;
 }
 
 /* A member answered about a node that this node's state does not name. */
@@ -187,6 +205,10 @@ static void on_standing(void *context, struct status status, uint64_t error, str
     doubt->hurried = doubt->hurried && about != DOUBT_SELF;
     if (about == DOUBT_TOKEN) {
         secret_wipe(&doubt->token, sizeof doubt->token);
+    }
+    if (about == DOUBT_SELF && found == STANDING_GONE) {
+        doubt->is_told = true;
+        doubt->is_certain = is_removed_in_own_lineage(daemon, &answer);
     }
     if (about == DOUBT_PEER && found != STANDING_UNSURE) {
         doubt->settled_at_ms = clock_monotonic_ms();
@@ -299,8 +321,11 @@ static bool doubts_itself(const struct doubt *doubt, uint64_t now_ms)
 {
     struct daemon *daemon = doubt->daemon;
     uint64_t standing = own_standing(daemon);
-    if (daemon->event.leader_id != 0 || daemon->leaderless_since_ms == 0 || daemon->removed) {
+    if (daemon->event.leader_id != 0 || daemon->leaderless_since_ms == 0) {
         return false;
+    }
+    if (daemon->removed) {
+        return !doubt->is_told;
     }
     if (standing == STANDING_MEMBER) {
         return doubt->hurried ||
@@ -399,8 +424,9 @@ void doubt_on_tick(struct doubt *doubt)
     } else if (unknown != 0) {
         doubt->next_ask_ms = now_ms + VOUCH_EVERY_MS;
         ask_standing(doubt, DOUBT_PEER, unknown);
-    } else if (daemon->event.leader_id == 0 && own_standing(daemon) == STANDING_REMOVED) {
-        daemon->removed = true; /* Its own state says so: nobody need be asked. */
+    } else if (!daemon->removed && daemon->event.leader_id == 0 &&
+               own_standing(daemon) == STANDING_REMOVED) {
+        daemon->removed = true; /* Its own state says so, even if no member can be asked. */
     } else if (doubts_itself(doubt, now_ms)) {
         doubt->next_ask_ms = now_ms + DOUBT_EVERY_MS;
         ask_standing(doubt, DOUBT_SELF, daemon->identity.node_id);

@@ -3,7 +3,7 @@
  *
  * This node's own: it was admitted and hears nobody, or was a member and hears no leader. A cluster
  * that forgot a node before it came lets it return to the standalone lineage it had; a member that
- * was removed is told so (daemon.removed), and its operator makes it standalone with `cluster reset`.
+ * was removed is told so (daemon.removed), and leave.h says what follows.
  *
  * Members that were restored on a new machine are unknown to this node. A join token names them, and vouches for
  * what they say: so whoever brings one settles this node's own standing.
@@ -41,6 +41,17 @@ MUST_USE struct status doubt_hurry_by_token(struct doubt *doubt, struct slice to
 /* Why the last token would have stopped this node, had it not been a check; or empty. */
 struct slice doubt_denial(const struct doubt *doubt);
 bool doubt_is_hurried(const struct doubt *doubt); /* It has not been answered yet. */
+
+/*
+ * Whether the cluster has removed this node, and has all that this node ever acknowledged. A member that this node
+ * knows must have said "removed", in this node's own lineage: the removal is then an entry of the same log, behind
+ * all that this node has applied. These are not enough:
+ *
+ *   - This node's own state. A node that has joined again replays its earlier removal.
+ *   - A member that has never heard of this node.
+ *   - Another lineage. If the cluster was restored from Monday's backup, only its old members have Tuesday's mail.
+ */
+bool doubt_is_removal_certain(const struct doubt *doubt);
 
 /* A node that keeps calling while this one has long had no leader, and no member to ask about it; or 0. */
 uint64_t doubt_refused_caller(const struct doubt *doubt);

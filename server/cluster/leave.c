@@ -7,6 +7,8 @@
  *      ├──was removed──► restart                            └──── a member ──┐    │ it does not know us
  *      └──is alone──► REMOVING ──applied──► restart     restart ◄──gone── CONFIRMING
  *
+ *     IDLE ──its removal is certain──► restart
+ *
  *     IDLE ──reset──► DOUBTING ──was removed──► restart, or only told
  *      ▲                 │ there is a leader, nobody says so
  *      └─────────────────┘
@@ -45,6 +47,10 @@
 #define GIVE_UP_MS 15000U        /* Before the deadline, so that the reason is told. */
 #define ASK_AGAIN_MS 500U        /* Of a leader that cannot let us go yet. */
 #define RESET_PATIENCE_MS 20000U /* Until a question to the members is answered. */
+#define ERASE_AGAIN_MS 5000U
+
+/* A removed node may be quicker than its administrator, so a leave or a reset that comes too late succeeds. */
+#define HAS_LEFT "this node has left its cluster already; nothing was changed"
 
 enum leaver_state {
     LEAVER_IDLE,
@@ -344,6 +350,23 @@ static struct status count_others(struct daemon *daemon, bool *in_cluster, size_
     return status;
 }
 
+bool leave_has_left(const struct daemon *daemon)
+{
+    if (daemon->identity.left[0] == '\0' || daemon->store == NULL) {
+        return false;
+    }
+    struct arena arena = {0};
+    struct cluster_view cluster;
+    const struct status status = store_cluster(daemon->store, &arena, &cluster);
+    arena_release(&arena);
+    return failed(status) ? status.code == STATUS_NOT_FOUND : cluster.formed_at_ms == 0;
+}
+
+bool leave_is_out(const struct daemon *daemon)
+{
+    return daemon->removed || leave_has_left(daemon);
+}
+
 /* Take the call, unless this node is leaving already or is in no cluster: then it is answered. */
 static bool take_call(struct leaver *leaver, struct call *call, size_t *others)
 {
@@ -369,6 +392,10 @@ static bool take_call(struct leaver *leaver, struct call *call, size_t *others)
 void leaver_begin(struct leaver *leaver, struct call *call)
 {
     size_t others = 0;
+    if (leave_has_left(leaver->daemon)) {
+        call_done(call, HAS_LEFT);
+        return;
+    }
     if (!take_call(leaver, call, &others)) {
         return;
     }
@@ -391,6 +418,10 @@ void leaver_begin(struct leaver *leaver, struct call *call)
 void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_reset *in)
 {
     size_t others = 0;
+    if (leave_has_left(leaver->daemon)) {
+        call_reply(call, &(struct rpc_discarded){.message = slice_of(HAS_LEFT)});
+        return;
+    }
     if (!take_call(leaver, call, &others)) {
         return;
     }
@@ -446,9 +477,28 @@ static void doubt_further(struct leaver *leaver)
     }
 }
 
+/* The check of a reset postpones this, so that the node does not restart amid the calls of `cluster join`. */
+static void erase_if_removed(struct leaver *leaver)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (!doubt_is_removal_certain(leaver->daemon->doubt) || now_ms < leaver->not_before_ms) {
+        return;
+    }
+    leaver->not_before_ms = now_ms + ERASE_AGAIN_MS;
+    const struct status status = leave_become_standalone(leaver->daemon, false);
+    if (failed(status)) {
+        log_event(LOG_LEVEL_WARNING, "this removed node could not erase the cluster's data",
+                  log_text("error", status.message));
+    }
+}
+
 void leaver_on_tick(struct leaver *leaver)
 {
     const struct daemon *daemon = leaver->daemon;
+    if (leaver->state == LEAVER_IDLE) {
+        erase_if_removed(leaver);
+        return;
+    }
     if (leaver->state == LEAVER_DOUBTING) {
         doubt_further(leaver);
         return;

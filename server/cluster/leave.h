@@ -2,6 +2,12 @@
  * Leaving, on the side of the node that leaves: another leads first if it leads, the leader is
  * asked to remove it, and it starts again as a standalone node.
  *
+ * A node that another member has removed comes to the same end by itself, once that is certain (doubt.h). Otherwise it
+ * keeps its data until `cluster reset` or `cluster join`, because it may have the only copy of some records.
+ *
+ * From the moment it knows until `cluster init` or `cluster join`, the node is *out*. It takes no logs, so that they wait
+ * in the feeds' spools, and it shows its data only to an administrator at its socket (rpc/dispatch.c).
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_LEAVE_H
@@ -30,6 +36,12 @@ void leaver_begin(struct leaver *leaver, struct call *call);
 void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_reset *in);
 
 void leaver_on_tick(struct leaver *leaver);
+
+/* Whether this node has erased its copy of a cluster, and has not formed or joined another. */
+bool leave_has_left(const struct daemon *daemon);
+
+/* The same, or it knows that it was removed and still has its copy. */
+bool leave_is_out(const struct daemon *daemon);
 
 /*
  * This node is no longer a member: begin a fresh standalone lineage, wipe the secrets of the

@@ -90,8 +90,6 @@ void problems_exposed(struct daemon *daemon, struct problem_list *list);
 void problems_gaps(struct daemon *daemon, struct problem_list *list);
 void problems_hosts(struct problem_list *list, const struct rpc_cluster_status *view);
 void problems_key(struct daemon *daemon, struct problem_list *list);
-void problems_left(const struct daemon *daemon, struct problem_list *list,
-                   const struct rpc_cluster_status *view, struct codec_list appliances);
 /* Also fills in the end of its certificate. */
 void problems_m365(struct daemon *daemon, struct problem_list *list,
                    struct rpc_cluster_status *view);

@@ -12,6 +12,8 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/cluster.h"
+#include "catalogue/setup.h"
+#include "cluster/leave.h"
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
 #include "problem_list.h"
@@ -107,6 +109,10 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
             VALUES(.said = slice_of(daemon->removed_reason[0] == '\0'
                                         ? "the cluster has removed this node"
                                         : daemon->removed_reason)));
+        severe(list);
+    } else if (leave_has_left(daemon)) {
+        topic(list, "left");
+        add(list, CODE_PROBLEM_LEFT, NULL);
         severe(list);
     } else if (!daemon_is_suspended(daemon) && (view->leader.size == 0 || !view->quorum) &&
                !problem_unknown_caller(daemon, list)) {
@@ -454,7 +460,6 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     list.about = "appliances";
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances, clock_now_ms());
-    problems_left(daemon, &list, out, appliances);
     problems_feeds(daemon, &list);
     problems_gaps(daemon, &list);
     problems_entries(daemon, &list);
@@ -464,5 +469,6 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_widenings(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
     part_events(out);
-    out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
+    out->not_storing = slice_of(
+        leave_is_out(daemon) ? "left" : problems_not_storing(out, appliances, clock_now_ms()));
 }

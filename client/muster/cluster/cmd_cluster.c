@@ -92,7 +92,7 @@ static int run_cluster_leave(struct cli *cli)
     stranded_warn(cli, (struct slice){0});
     if (!cli_confirm(cli, &exit_code,
                      "This node will leave its cluster and become standalone, without the "
-                     "cluster's registration, API clients and records.")) {
+                     "cluster's registration, API clients and records. It will take no more logs.")) {
         return exit_code;
     }
     if (cli_has(cli, "--hand-over")) {
@@ -114,6 +114,9 @@ static int run_cluster_leave(struct cli *cli)
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 {
     const struct slice *items = discarded->items.items;
+    if (discarded->items.count == 0) {
+        return;
+    }
     (void)fprintf(stderr, "%s\nA reset deletes this node's copy of the cluster %s:\n",
                   output_safe(&cli->arena, discarded->reason),
                   output_safe(&cli->arena, discarded->cluster));
@@ -132,7 +135,7 @@ static int run_cluster_reset(struct cli *cli)
         return exit_code;
     }
     cmd_print_discarded(cli, &discarded);
-    reset.check = cli_has(cli, "--check");
+    reset.check = cli_has(cli, "--check") || discarded.items.count == 0;
     if (!reset.check) {
         if (!cli_confirm(cli, &exit_code, "This node will become standalone.")) {
             return exit_code;
@@ -216,7 +219,7 @@ const struct cli_command cluster_commands[] = {
     },
     {
         .words = "cluster reset",
-        .summary = "Make this node standalone after its cluster has removed it",
+        .summary = "Make this node standalone after its cluster has gone on without it",
         .example = "muster cluster reset --check",
         .options = CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION_CHECK),
         .run = run_cluster_reset,

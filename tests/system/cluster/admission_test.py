@@ -379,7 +379,7 @@ class Admission:
     # ---- Reset ----
 
     def reset(self, f):
-        """Removed while it was down; one command makes it standalone, and it joins again."""
+        """Removed while it was down; it becomes standalone, a script's reset still succeeds, and it joins again."""
         refused = f.muster("cluster", "reset", "--yes", expect=3)
         check("has not removed this node" in refused, f"a member was reset: {refused}")
         f.on_death = lambda node, point: None
@@ -388,7 +388,7 @@ class Admission:
                  lambda: self.cluster.leader().muster("cluster", "remove", "f", "--force", "--yes") or True,
                  30, Failure)
         f.start()
-        wait_for("f knows", lambda: f.status()["standing"] == "removed", 30, PASSING)
+        wait_for("f knows", lambda: f.status()["standing"] == "standalone", 30, PASSING)
         told = f.muster("cluster", "reset", "--check")
         check("nothing was changed" in told, f"reset --check: {told}")
         f.muster("cluster", "reset", "--yes")

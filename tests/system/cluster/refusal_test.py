@@ -284,12 +284,10 @@ class Refusals:
         self.cluster.nodes.append(leader)
         follower.stop()
 
-    def reset(self, node):
-        """A node that was removed learns it, says so, and can be made standalone."""
-        def knows():
-            return any("remove" in problem["what"] for problem in node.status().get("problems", []))
-        wait_for(f"{node.name} says that it was removed", knows, 30, PASSING)
-        node.muster("cluster", "reset", "--yes")
+    def await_erasure(self, node):
+        """A node that was removed learns it, becomes standalone, and says so."""
+        wait_for(f"{node.name} says that it was removed",
+                 lambda: any(problem["code"] == "left" for problem in node.status().get("problems", [])), 30, PASSING)
         wait_for(f"{node.name} is standalone",
                  lambda: node.status(stale=False)["standing"] == "standalone", 30, PASSING)
 
@@ -302,7 +300,7 @@ class Refusals:
         wait_for(f"{victim.name} is not listed", lambda: victim.name not in dict(self.members()), 30)
         term = self.cluster.leader().status()["term"]
         victim.start()
-        self.reset(victim)
+        self.await_erasure(victim)
         check("credentials" not in victim.call("credentials.list"), "the removed node still has credentials")
         check(victim.name not in dict(self.members()), f"{victim.name} is back")
         check_equal("the term after a removed node came back", self.cluster.leader().status()["term"], term)
@@ -315,14 +313,7 @@ class Refusals:
         victim = [node for node in self.cluster.followers() if node is not self.machine][0]
         self.cluster.leader().muster("cluster", "remove", victim.name, "--yes")
         self.cluster.nodes.remove(victim)
-
-        def let_go():
-            code, out, err = self.world.muster(victim, "cluster", "reset", "--yes")
-            check(code == 0 or "has not removed this node" in out + err, f"reset: {code} {out}{err}")
-            return code == 0
-        wait_for(f"{victim.name} can be reset, as soon as it has no leader", let_go, 30)
-        wait_for(f"{victim.name} is standalone", lambda: victim.status(stale=False)["standing"] == "standalone", 30,
-                 PASSING)
+        self.await_erasure(victim)
         wait_for(f"{victim.name} is not listed", lambda: victim.name not in dict(self.members()), 30)
 
     def last_node(self):

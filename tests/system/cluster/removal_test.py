@@ -1,4 +1,4 @@
-"""A running member is removed, reset, and joins again, and its log feed goes on by itself.
+"""A running member is removed, erases its data, and joins again, and its log feed goes on by itself.
 
 Whoever is root on the node stays root: what the leader says of the node is never told as if he lacked a right.
 And a node that is told to stop while it starts ends in good order.
@@ -11,9 +11,14 @@ import subprocess
 import sys
 import time
 
+import pytest
+
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.data_folder import lineage
+from testenv.ledger import check_replicas
+from testenv.page import Browser, Script, begin, make_people, new_script
 from testenv.rpc import UNAUTHORIZED, RpcError
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import Failure, check, check_equal, contains, wait_for
 
 MESSAGES = 20
 
@@ -40,7 +45,7 @@ def ask_until_removed(node):
                 node.call(method)
             except RpcError as problem:
                 check(problem.code != UNAUTHORIZED, f"root on {node.name} may not call {method}: {problem}")
-        return node.status()["standing"] == "removed"
+        return node.status()["standing"] == "standalone"
     wait_for(f"{node.name} knows that it was removed", removed, 30, PASSING)
 
 
@@ -52,23 +57,21 @@ def remove_and_return(world, cluster):
     feed = world.spawn([world.program("muster-feed"), "--follow", "--socket", gone.socket, log],
                        os.path.join(world.directory, "feed.log"))
     wait_for("the log is submitted", lambda: count_records(stays, "BEFORE") == MESSAGES, 30, PASSING)
+    copy = lineage(gone)
     stays.muster("cluster", "remove", gone.name, "--yes", "--force")
     write_log(log, 2, "MEANWHILE")
     ask_until_removed(gone)
     check_equal("the feed of a removed node runs", feed.poll(), None)
-    token = stays.call("cluster.token.create")
-    stays.muster("cluster", "token", "revoke", token["token_id"], "--yes")
-    told = gone.muster("cluster", "join", "--token-file", "-", "--yes", secret=token["token"], expect=3)
-    check("[token_revoked]" in told, f"a revoked token: {told}")
-    check_equal("after a join with a revoked token", gone.status()["standing"], "removed")
-    gone.muster("cluster", "reset", "--yes")
-    wait_for(f"{gone.name} stands alone", lambda: gone.status()["standing"] == "standalone", 30, PASSING)
+    check(not os.path.exists(copy), "the removed node keeps its store and its log")
+    check("credentials" not in gone.call("credentials.list"), "the removed node keeps the API clients")
+    contains(gone.muster("cluster", "reset", "--yes"), "has left its cluster already")
     cluster.join(gone, through=stays)
     words = f"{gone.name}, which left the cluster and has joined it again, could read the password"
     wait_for("the warning knows that it is back",
              lambda: any(words in problem["what"] for problem in stays.status().get("problems", [])), 30, PASSING)
     write_log(log, 3, "AFTER")
     wait_for("the log is submitted again", lambda: count_records(stays, "AFTER") == MESSAGES, 30, PASSING)
+    check_equal("the messages that have waited", count_records(stays, "MEANWHILE"), MESSAGES)
     check_equal("the feed runs", feed.poll(), None)
     feed.send_signal(signal.SIGTERM)
     check_equal("the feed ends in good order", feed.wait(30), 0)
@@ -84,7 +87,6 @@ def test_a_node_misses_the_return_of_its_leader(cluster: Cluster) -> None:
                          for row in sleeper.status()["members"]), 30, PASSING)
     cluster.wait_voters(1)
     sleeper.stop()
-    returner.muster("cluster", "reset", "--yes")
     cluster.wait_standalone(returner)
     third = Node(cluster.world, "d", cluster.cloud)
     third.start()
@@ -98,6 +100,59 @@ def test_a_node_misses_the_return_of_its_leader(cluster: Cluster) -> None:
     wait_for(f"{returner.name} leads", leads, 60, (*PASSING, RpcError))
     sleeper.start()
     wait_for(f"{sleeper.name} follows it", lambda: sleeper.status(stale=False)["leader"] == returner.name, 30, PASSING)
+
+
+def check_is_out(node: Node, browser: Browser, script: Script) -> None:
+    """The browser was signed in, and the script's token was valid."""
+    wait_for("/readyz fails", lambda: browser.ask("GET", "/readyz")[::2] == (503, "left\n"), 60)
+    for client in (browser, script):
+        check(client.call("records.search", {"stale": True})[0] != 200, f"{node.name} still searches")
+    check(browser.sign_in("adam")[0] != 200, f"{node.name} still admits its users")
+    with pytest.raises(RpcError, match="removed"):
+        node.call("records.submit", {"records": []})
+
+
+def open_doors(world: World, cluster: Cluster, node: Node) -> tuple[Browser, Script]:
+    make_people(cluster.leader())
+    browser = begin(world, node)
+    wait_for("adam signs in", lambda: browser.sign_in("adam")[0] == 200)
+    script = new_script(cluster.leader(), browser.address, "reader", "viewer")
+    for client in (browser, script):
+        check_equal("a search on a member", client.call("records.search", {"stale": True})[0], 200)
+    return browser, script
+
+
+def test_a_removed_host_admits_nobody_until_it_has_a_cluster(world: World) -> None:
+    cluster = Cluster(world, 2, web_user="nobody")
+    cluster.form()
+    stays, gone = cluster.leader(), cluster.followers()[0]
+    browser, script = open_doors(world, cluster, gone)
+    stays.muster("cluster", "remove", gone.name, "--yes")
+    cluster.wait_standalone(gone)
+    check_is_out(gone, browser, script)
+    gone.muster("cluster", "init", "own")
+    wait_for("/readyz passes", lambda: browser.ask("GET", "/readyz")[0] == 200)
+
+
+def test_a_host_that_a_recovery_left_behind_keeps_its_records_for_root(world: World) -> None:
+    """It has mail that the cluster lacks."""
+    cluster = Cluster(world, 2, web_user="nobody")
+    cluster.form()
+    behind, survivor = cluster.leader(), cluster.followers()[0]
+    browser, script = open_doors(world, cluster, behind)
+    check_replicas(cluster)
+    survivor.stop()
+    log = os.path.join(world.directory, "mail.log")
+    write_log(log, 1, "LATER")
+    subprocess.run([world.program("muster-feed"), "--socket", behind.socket, log], check=True, capture_output=True)
+    behind.stop()
+    survivor.start()
+    wait_for("it is recovered", lambda: [survivor.muster("cluster", "recover", "--yes")], 60, (Failure,))
+    wait_for("it leads", lambda: survivor.status(stale=False)["lineage"] == 2, 30, PASSING)
+    behind.start()
+    check_is_out(behind, browser, script)
+    rows = behind.call("records.search", {"limit": 500, "stale": True})["records"]
+    check_equal("its messages", len({row["record"]["mid"] for row in rows} - {0}), MESSAGES)
 
 
 def stop_while_starting(node):

@@ -25,7 +25,7 @@ from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
 from testenv.tls import ask_from_afar, make_certificate, operator_files, tls_to
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 REFUSED, UNREACHABLE, NOT_AUTHORISED = 3, 4, 5
 
@@ -108,8 +108,8 @@ def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]
     arrived = (NOT_AUTHORISED, "credentials.add needs the role admin")
     denied = (NOT_AUTHORISED, "is no longer a member; no secret was sent")
     unconfirmed = (UNREACHABLE, "0 of 2 other nodes confirmed")
+    victim.settings["election_timeout_ms"] = 60000  # It must not find out, or it erases its certificate.
     victim.start()
-    wait_for("it knows that it was removed", lambda: victim.status()["standing"] == "removed", 60, PASSING)
     for name, node, text, trusted, (code, words) in (
             ("the removed machine", victim, listing, "", denied),
             ("blanks and CRLF", victim, re.sub("(muster-node.*)", " \\1 \r", listing), "", denied),
@@ -134,9 +134,9 @@ def disk_after_removal(cluster, victim, made):
     told = cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
     check_equal(f"what the removal names: {told}", [word for word in made[0] + made[1] if word in told], made[0])
     before = cluster.call("cluster.status")["term"]
+    thief.settings["election_timeout_ms"] = 60000  # A thief does not let it ask by itself, and erase its data.
     thief.start()
-    wait_for("it is told that it was removed",
-             lambda: any("removed" in problem["what"] for problem in thief.status().get("problems", [])), 60, PASSING)
+    contains(thief.muster("cluster", "reset", "--check"), "the cluster has removed this node")
     key = os.path.join(cluster.world.directory, "a.key")
     for arguments in (("cluster", "token", "create"), ("export", "pause"), ("cluster", "recovery-key", key)):
         cluster.leader().muster(*arguments)  # Where it is allowed, just this is answered.

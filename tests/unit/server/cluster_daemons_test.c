@@ -469,29 +469,41 @@ static size_t remove_while_down(void)
     return gone;
 }
 
-/* It finds out, says so, and can be reset. */
+/* It finds out, and becomes standalone by itself. A reset that comes too late succeeds. */
 static void test_removed_finds_out(void **state)
+{
+    struct arena arena = {0};
+    struct connection_error error = {0};
+    struct rpc_discarded discarded = {0};
+    size_t gone = remove_while_down();
+    (void)state;
+    await_standing(gone, "standalone", true);
+    CHECK_U64(ask(gone, RPC_CLUSTER_RESET, &(struct rpc_reset){0}, &arena, &discarded, &error), 0);
+    CHECK_U64(discarded.items.count, 0);
+    join(gone);
+    arena_release(&arena);
+}
+
+/* An administrator's check comes before it has found out: it lists what would go, and waits for him. */
+static void test_removed_is_reset(void **state)
 {
     struct arena arena = {0};
     struct rpc_done done = {0};
     struct connection_error error = {0};
-    size_t gone = remove_while_down();
-    (void)state;
-    await_standing(gone, "removed", false);
-    CHECK_U64(ask(gone, RPC_EXPORT_RESUME, &(struct rpc_empty){0}, &arena, &done, &error),
-              RPC_REFUSED);
-    CHECK(strstr(error.message, "muster cluster join") != NULL);
     struct rpc_reset reset = {.check = true};
     struct rpc_discarded discarded = {0};
+    size_t gone = remove_while_down();
+    (void)state;
     CHECK_U64(ask(gone, RPC_CLUSTER_RESET, &reset, &arena, &discarded, &error), 0);
     CHECK_SLICE(discarded.cluster, slice_of("test"));
     CHECK(discarded.items.count >= 3);
     await_standing(gone, "removed", false);
+    CHECK_U64(ask(gone, RPC_EXPORT_RESUME, &(struct rpc_empty){0}, &arena, &done, &error),
+              RPC_REFUSED);
+    CHECK(strstr(error.message, "muster cluster join") != NULL);
     reset.check = false;
     CHECK_U64(ask(gone, RPC_CLUSTER_RESET, &reset, &arena, &discarded, &error), 0);
     await_standing(gone, "standalone", true);
-    CHECK_U64(ask(gone, RPC_CLUSTER_RESET, &reset, NULL, NULL, &error),
-              RPC_REFUSED + REFUSAL_NOT_IN_CLUSTER);
     join(gone);
     arena_release(&arena);
 }
@@ -587,6 +599,7 @@ int main(void)
         cmocka_unit_test(test_no_reset_in_doubt),
         cmocka_unit_test(test_all_certificates_ended),
         cmocka_unit_test(test_removed_finds_out),
+        cmocka_unit_test(test_removed_is_reset),
         cmocka_unit_test(test_removed_leaves_at_once),
         cmocka_unit_test(test_leave),
         cmocka_unit_test(test_only_voter_leaves),
