@@ -10,6 +10,8 @@ muster:
     ansible_user: root
     muster_package: /srv/packages/muster.deb
     muster_cluster: hq
+    # It gets the only copy of the recovery key, so it must last.
+    muster_key_folder: ~/muster-keys
     muster_options:
       - --gateway=esa1=564D0A1B2C3D-FFFF
       - --timezone=Europe/Berlin

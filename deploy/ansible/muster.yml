@@ -28,6 +28,7 @@
         that:
           - muster_package is defined
           - muster_cluster is defined
+          - muster_key_folder is defined
           - muster_admin is undefined or query('varnames', '^muster_admin_password$') | length > 0
           - muster_options | default([]) is not string
           - muster_host_options | default([]) is not string
@@ -116,7 +117,7 @@
     joins: "{{ not is_first and not muster_is_member }}"
     user_roles: "{{ (users.stdout | default('{}') | from_json).operators | default([]) | map(attribute='role') | list }}"
     adds_admin: "{{ is_first and muster_admin is defined and 'admin' not in user_roles }}"
-    key_folder: "{{ muster_key_folder | default('~/muster-keys') | expanduser }}"
+    key_folder: "{{ muster_key_folder | expanduser }}"
   tasks:
     - name: Say that the host would become a member
       ansible.builtin.debug:
@@ -163,8 +164,8 @@
       failed_when: false
       no_log: true
 
-    # The key is copied even if setup has failed after writing it. It also stays on the host, because this machine
-    # may be a temporary one.
+    # The key is moved even if setup has failed after writing it. Its folder has no default, because this machine may be
+    # a temporary one.
     - name: Look for recovery keys
       ansible.builtin.find:
         paths: /root
@@ -172,7 +173,7 @@
         get_checksum: true
       register: key_files
 
-    - name: Copy the recovery keys to this machine
+    - name: Move the recovery keys to this machine
       when: key_files.matched > 0
       block:
         - name: Read the keys
@@ -203,6 +204,25 @@
           diff: false
           no_log: true
 
+        - name: Read the copies back
+          ansible.builtin.stat:
+            path: "{{ key_folder }}/{{ muster_cluster }}-{{ item.checksum[:12] }}.key"
+          loop: "{{ key_files.files }}"
+          loop_control:
+            label: "{{ item.path }}"
+          register: key_checks
+          delegate_to: localhost
+          become: false
+
+        - name: Delete each key on the host whose copy is whole
+          ansible.builtin.file:
+            path: "{{ item.item.path }}"
+            state: absent
+          loop: "{{ key_checks.results }}"
+          loop_control:
+            label: "{{ item.item.path }}"
+          when: item.stat.checksum | default('') == item.item.checksum
+
     # Setup prints no secret. What the doctor finds after a complete setup must not hold up the other hosts, which may be
     # the remedy. The last play reports it.
     - name: Stop if setup has failed
@@ -229,7 +249,7 @@
 
     - name: Say where to sign in, where the recovery key is, and what is still open
       vars:
-        copies: "{{ key_copies.results | default([]) | selectattr('item.item.path', 'eq', result.recovery_key_file) }}"
+        copies: "{{ key_copies.results | default([]) }}"
         summary: |-
           {% if result.page_url | default('') %}
           The web interface: {{ result.page_url }}
@@ -237,12 +257,9 @@
           Without the load balancer: {{ result.host_page_url }}
           {% endif %}
           {% endif %}
-          {% if result.recovery_key_file | default('') %}
-          The recovery key: {{ result.recovery_key_file }} on this host. Store it elsewhere, and then delete it here.
           {% for copy in copies %}
-          A copy is on the machine that runs Ansible: {{ copy.dest }}
+          The recovery key: {{ copy.dest }} on the machine that runs Ansible. Keep it safe: no host has it.
           {% endfor %}
-          {% endif %}
           {% for one in (doctor.stdout | default('{}', true) | from_json).findings | default([]) %}
           {% if one.verdict in ['warning', 'failure'] %}
           {{ one.verdict }}: {{ one.what }}

@@ -9,6 +9,7 @@
 #include "base/fault.h"
 #include "catalogue/calls.h"
 #include "catalogue/cluster.h"
+#include "catalogue/setup.h"
 #include "cluster/join.h"
 #include "cluster/leave.h"
 #include "cluster/membership_worker.h"
@@ -363,10 +364,20 @@ static struct status give_way(struct call *call)
     return OK;
 }
 
+/* Once that host is gone, the cluster would count on a key that nobody may have stored. */
+static struct status check_key_is_stored(struct call *call, const struct member *member)
+{
+    const struct slice file = view_host(call->daemon, &call->arena, member->node_id).key_file;
+    return file.size > 0 ? fail_as(STATUS_REFUSED, CODED_KEY_ONLY_ON_HOST(member->name, file)) : OK;
+}
+
 struct status handle_cluster_remove(struct call *call, const struct rpc_remove *in)
 {
     struct member member;
     struct status status = view_member_named(call->daemon, &call->arena, in->name, &member);
+    if (!failed(status) && !in->force) {
+        status = check_key_is_stored(call, &member);
+    }
     if (!failed(status) && !in->force) {
         status = check_not_machine(call, &member);
     }

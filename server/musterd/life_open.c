@@ -21,6 +21,7 @@
 #include "https/write_gate.h"
 #include "m365/graph.h"
 #include "node/machine.h"
+#include "node/root_secret.h"
 #include "process.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
@@ -134,6 +135,10 @@ static struct status open_node(struct daemon *daemon)
                       daemon->config.name, clock_now_ms(), &daemon->identity);
     if (!failed(status)) {
         status = identity_sweep(daemon->config.data_directory, &daemon->identity);
+    }
+    if (!failed(status)) {
+        status =
+            root_secret_remove_copy(daemon->config.data_directory, daemon->config.root_secret_file);
     }
     if (!failed(status)) {
         status = daemon_open_tls(daemon);

@@ -116,3 +116,20 @@ struct status root_secret_read(const char *data_directory, const char *configure
     bool own = configured[0] == '\0' && credentials_folder() == NULL;
     return status.code == STATUS_NOT_FOUND && own ? make(data_directory, path, out) : status;
 }
+
+struct status root_secret_remove_copy(const char *data_directory, const char *configured)
+{
+    if (configured[0] != '\0' || credentials_folder() == NULL) {
+        return OK;
+    }
+    char path[ROOT_SECRET_PATH_SIZE];
+    struct secret given = {0};
+    struct secret own = {0};
+    (void)snprintf(path, sizeof path, "%.900s/root.secret", data_directory);
+    const bool is_copy = !failed(read_file(path, &own)) &&
+                         !failed(root_secret_read(data_directory, configured, &given)) &&
+                         secret_equal(secret_slice(&own), secret_slice(&given));
+    secret_release(&given);
+    secret_release(&own);
+    return is_copy && unlink(path) != 0 ? fail_errno(errno, "remove %s", path) : OK;
+}

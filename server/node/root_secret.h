@@ -6,6 +6,8 @@
  *                                                 LoadCredentialEncrypted= (sealed to the TPM)
  *     DATA_DIRECTORY/root.secret                  made at the first start
  *
+ * `muster setup` and the package provide the credential, so that a copy of the data folder opens no key.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ROOT_SECRET_H
@@ -31,5 +33,9 @@ void root_secret_path(const char *data_directory, const char *configured, char *
 
 MUST_USE struct status root_secret_read(const char *data_directory, const char *configured,
                                         struct secret *out);
+
+/* Remove the data folder's own file if the credential is in use and has the same bytes. Only the daemon can tell that
+ * systemd passes the credential on, so nobody else removes that file. */
+MUST_USE struct status root_secret_remove_copy(const char *data_directory, const char *configured);
 
 #endif

@@ -105,9 +105,10 @@ class Site:
 
 def form(site: Site) -> None:
     check_equal("the first run", site.play(), {"node1", "node2", "node3"})
-    for line in (rf"The web interface: https://{site.machines[3].address}:8443/", r"The recovery key: /root/.*",
-                 r"A copy is on the machine that runs Ansible: .*", r"warning: .*", r"  How to fix: .*"):
+    for line in (rf"The web interface: https://{site.machines[3].address}:8443/",
+                 r"The recovery key: .*/muster-keys/.*", r"warning: .*", r"  How to fix: .*"):
         check(bool(re.search(rf'^ +"{line}",?$', site.printed, re.M)), f"the playbook does not end with '{line}'")
+    site.machines[1].run("test ! -e /root/muster-recovery.key; test ! -e /var/lib/muster/root.secret")
     site.check_cluster(1)
     contains(site.machines[3].run("cat /etc/muster/musterd.conf"), "20480")
     before = site.picture()

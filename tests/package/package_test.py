@@ -223,11 +223,14 @@ def remove_and_purge(machine: Machine, cloud: Cloud) -> None:
     for unit in ("musterd", "muster-web", "muster-notify", "muster-feed@mail", "muster-snapshot.timer"):
         machine.run(f"systemctl is-active {unit}")
     check_equal("after it is installed again", machine.status()["standing"], "member")
-    machine.run("dpkg --purge muster; rm -r /etc/systemd/system/muster-snapshot.timer.d")
+    machine.run("dpkg --purge muster; dpkg -i /new.deb; systemctl enable --now musterd")
+    check_equal("after a plain purge", machine.status()["standing"], "member")
+    machine.run("test ! -e /var/lib/muster/root.secret; test -s /etc/credstore/muster-root-secret")
+    machine.run("MUSTER_PURGE_DATA=yes dpkg --purge muster; rm -r /etc/systemd/system/muster-snapshot.timer.d")
     check_equal("what is left", machine.run("find /etc /usr /var -name '*muster*' -prune"), "/var/backups/muster\n")
     machine.install(cloud, "/new.deb")
     check_equal("after a purge", machine.status()["standing"], "standalone")
-    print("remove keeps the node, purge only its snapshots", flush=True)
+    print("remove and purge keep the node; a purge of the data keeps only the snapshots", flush=True)
 
 
 def main() -> None:

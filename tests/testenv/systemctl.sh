@@ -26,7 +26,7 @@ esac
 values() { sed -n "s/^$1=//p" "$unit" | sed "s/%i/${name#*@}/g; s/%n/$name/g; s|^/usr/bin/|/opt/|"; }
 is_active() { [ -e "$state.pid" ] && kill -0 "$(cat "$state.pid")" 2>/dev/null; }
 
-run() {
+run() { # The setting that has the command.
     for assignment in $(values Environment); do export "${assignment?}"; done
     for file in $(values EnvironmentFile); do
         [ -f "${file#-}" ] || continue
@@ -37,7 +37,12 @@ run() {
     user=$(values User)
     for folder in $(values StateDirectory); do install -d -m 0700 -o "$user" "/var/lib/$folder"; done
     for folder in $(values RuntimeDirectory); do install -d -m 0750 -o "$user" -g "$user" "/run/$folder"; done
-    eval "exec setsid setpriv --reuid $user --regid $user --init-groups $(values ExecStart)"
+    for credential in $(values LoadCredential); do
+        [ -f "/etc/credstore/$credential" ] || continue
+        export CREDENTIALS_DIRECTORY="/run/credentials/$name.service"
+        install -D -m 0400 -o "$user" "/etc/credstore/$credential" "$CREDENTIALS_DIRECTORY/$credential"
+    done
+    eval "exec setsid setpriv --reuid $user --regid $user --init-groups $(values "$1" | sed 's/^-//; s/\$\$/$/g')"
 }
 
 case $verb in
@@ -63,11 +68,14 @@ start:*.timer:) echo 1 >"$state.pid" ;;
 start:*:oneshot)
     rm -f "$state.failed"
     touch "$state.ran"
-    (run) >>"/var/log/$name.log" 2>&1 || { touch "$state.failed"; exit 1; }
+    result=success
+    (run ExecStart) >>"/var/log/$name.log" 2>&1 || result=exit-code
+    (export SERVICE_RESULT=$result && run ExecStopPost) >>"/var/log/$name.log" 2>&1 || true
+    [ $result = success ] || { touch "$state.failed"; exit 1; }
     ;;
 start:*)
     is_active || {
-        run >>"/var/log/$name.log" 2>&1 &
+        run ExecStart >>"/var/log/$name.log" 2>&1 &
         echo $! >"$state.pid"
     }
     case $(values Wants) in *muster-duties*) "$0" start muster-duties wanted ;; esac

@@ -11,6 +11,8 @@
  *      night has read back damaged, try once more.
  *   4. Remove the oldest nights, and then the pieces that only they needed.
  *
+ * In any folder, the node's earlier whole files are then read back, so that `muster status` reports damage.
+ *
  * If the cluster cannot write, or the node has been removed, the node's data could be out of date. The command then
  * saves a backup but removes none. In a node's first 15 seconds it waits for a leader, and on a node that is catching
  * up it waits up to ten minutes for the state transfer.
@@ -19,6 +21,7 @@
  */
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -33,6 +36,8 @@
 
 #define START_PATIENCE_MS 15000U
 #define START_LOOK_MS 200U
+/* As many as a folder keeps by default. In a larger one, the files take turns. */
+#define WHOLE_READS_MAX 7U
 
 /* The exit code. A node before 0.7.0 tells nothing. */
 static int ask_node(struct cli *cli, struct rpc_snapshot_folder *out)
@@ -95,6 +100,68 @@ static int add_whole_file(struct backup_save *save, const char *folder, uint64_t
         read_back_log_close(&log);
     }
     return finish_in_folder(save, status, folder, keep);
+}
+
+struct whole_file {
+    const char *path;
+    uint64_t read_at_ms;
+};
+
+static int compare_readings(const void *left, const void *right)
+{
+    const uint64_t a = ((const struct whole_file *)left)->read_at_ms;
+    const uint64_t b = ((const struct whole_file *)right)->read_at_ms;
+    return (a > b) - (a < b);
+}
+
+/* False for a night, whose pieces are read elsewhere. */
+static bool read_whole_file(struct cli *cli, const char *path, struct read_back_log *log)
+{
+    struct backup_file file;
+    struct status status = backup_file_open(path, &cli->arena, &file);
+    const bool is_whole = !backup_file_is_night(&file);
+    if (is_whole && !failed(status)) {
+        status = backup_file_check(&file);
+    }
+    if (is_whole && (!failed(status) || status.code == STATUS_CORRUPT)) {
+        read_back_log_note(log, file.inode, file.header.taken_at_ms,
+                           failed(status) ? READ_BACK_DAMAGED : READ_BACK_INTACT);
+    }
+    backup_file_close(&file);
+    return is_whole;
+}
+
+/* Damage does not fail the run, so that the new backup is still copied off the host. */
+static void read_whole_files(const struct backup_save *save, const char *folder,
+                             struct slice piece_folder)
+{
+    struct codec_list list;
+    if (failed(snapshot_folder_list(folder, &save->cli->arena, &list))) {
+        return;
+    }
+    struct read_back_log log;
+    read_back_log_open(folder, piece_folder, &log);
+    const struct snapshot_entry *entries = list.items;
+    struct whole_file *files = arena_alloc(&save->cli->arena, list.count + 1, sizeof *files);
+    size_t count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct snapshot_entry *entry = &entries[i];
+        if (entry->has_header && slice_equal(entry->header.piece_folder, piece_folder) &&
+            entry->inode != save->inode) {
+            files[count++] = (struct whole_file){
+                entry->path,
+                read_back_log_find(&log, entry->inode, entry->header.taken_at_ms).at_ms};
+        }
+    }
+    qsort(files, count, sizeof *files, compare_readings);
+    size_t read_count = 0;
+    for (size_t i = 0; i < count && read_count < WHOLE_READS_MAX; i++) {
+        read_count += read_whole_file(save->cli, files[i].path, &log);
+    }
+    if (read_count > 0) {
+        read_back_log_store(&log);
+    }
+    read_back_log_close(&log);
 }
 
 /* ---- An incremental folder ---- */
@@ -209,6 +276,7 @@ static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
         exit_code = failed(status) ? cli_explain_status(cli, status) : add_night(&save, keep);
         piece_index_close(nights.pieces);
     }
+    read_whole_files(&save, folder, told.piece_folder);
     kept_backups_report(cli, folder);
     return exit_code;
 }

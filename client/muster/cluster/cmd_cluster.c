@@ -90,9 +90,10 @@ static int run_cluster_leave(struct cli *cli)
     struct rpc_empty empty = {0};
     int exit_code = 0;
     stranded_warn(cli, (struct slice){0});
-    if (!cli_confirm(cli, &exit_code,
-                     "This node will leave its cluster and become standalone, without the "
-                     "cluster's registration, API clients and records. It will take no more logs.")) {
+    if (!cli_confirm(
+            cli, &exit_code,
+            "This node will leave its cluster and become standalone, without the "
+            "cluster's registration, API clients and records. It will take no more logs.")) {
         return exit_code;
     }
     if (cli_has(cli, "--hand-over")) {

@@ -7,6 +7,7 @@
  */
 #include <glob.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/program.h"
@@ -232,6 +233,9 @@ static void look_at_backups(struct setup *setup, struct rpc_host *host)
     const char *pattern = setup_text(setup, "%s/muster-*.snapshot", folder);
     host->backup_at_ms = find_newest_until(setup, pattern, clock_now_ms() + FUTURE_MS).written_ms;
     kept_backups_report(setup->cli, folder);
+    host->backup_failed |= access(SETUP_BACKUP_FAILED_PATH, F_OK) == 0;
+    host->copy_failed |=
+        access(SETUP_COPY_FAILED_PATH, F_OK) == 0 && access(SETUP_COPY_PATH, F_OK) == 0;
     host->backup_remote = snapshot_folder_is_remote(folder);
     const char *key = find_key(setup, folder);
     if (key != NULL) {

@@ -46,8 +46,9 @@ struct setup {
     struct secret token; /* Empty without --join. */
     struct secret password;
     struct secret proxy_password;
-    /* Empty without --restore. */
+    /* That of --restore, or the one that was entered to confirm `shown_key`. */
     struct secret recovery_key;
+    struct slice shown_key;
     struct snapshot_header backup;
     /* This run has restored that backup. */
     bool has_restored;
@@ -148,6 +149,7 @@ setup_step setup_restore;
 /* ---- setup_cluster.c ---- */
 
 MUST_USE struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error);
+bool setup_is_below(const struct setup *setup, uint64_t level);
 bool setup_has_admin(const struct setup *setup);
 bool setup_has_retention(const struct setup *setup, const char *kind);
 int setup_read_password(struct setup *setup);
@@ -155,15 +157,21 @@ MUST_USE struct status setup_check_zones(const struct setup *setup, struct slice
 setup_check setup_check_retention;
 setup_check setup_check_admin;
 
+setup_step setup_store_answers;
+setup_step setup_retention;
+setup_step setup_admin;
+
+/* ---- setup_secrets.c ---- */
+
+/* `config` is the text of musterd.conf. A change stops musterd, which removes its own copy at its next start. */
+MUST_USE struct status setup_write_root_secret(struct setup *setup, const char *config,
+                                               bool *is_changed);
+
 /* Remember where a recovery key lies, so that `muster status` can warn until it is gone. The exit code. */
 int setup_note_key(struct setup *setup, const char *path);
 /* The recovery key's path, while its file is there; otherwise NULL. */
 const char *setup_find_key(struct setup *setup);
-
-setup_step setup_store_answers;
-setup_step setup_retention;
 setup_step setup_recovery_key;
-setup_step setup_admin;
 
 /* ---- setup_services.c ---- */
 
@@ -187,6 +195,9 @@ setup_step setup_notices;
 /* ---- setup_backup.c ---- */
 
 #define SETUP_COPY_PATH SETUP_FOLDER "/copy.conf"
+/* muster-snapshot.service and muster-copy.service leave these after a failure, and remove them after a success. */
+#define SETUP_BACKUP_FAILED_PATH "/var/lib/muster-copy/backup-failed"
+#define SETUP_COPY_FAILED_PATH "/var/lib/muster-copy/copy-failed"
 
 /* The text of that file; NULL if backups are not to be copied. */
 const char *setup_compose_copy(struct setup *setup, const struct rpc_setup *answers);

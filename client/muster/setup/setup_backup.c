@@ -7,6 +7,7 @@
  */
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
@@ -87,7 +88,11 @@ static int configure_copy(struct setup *setup, const char **destination)
     exit_code = setup_unit_configure(setup, &unit);
     if (setup->change_count > count_before) {
         *destination = unit.text != NULL ? wanted.copy_to.data : NULL;
-    } else if (!has_copied(setup) ||
+        /* A failure with the former destination no longer counts. */
+        if (!setup->is_plan) {
+            (void)unlink(SETUP_COPY_FAILED_PATH);
+        }
+    } else if (!has_copied(setup) || access(SETUP_COPY_FAILED_PATH, F_OK) == 0 ||
                !failed(setup_unit_control(setup, "is-failed", SETUP_COPY_UNIT))) {
         *destination = find_value(setup, SETUP_COPY_PATH, "COPY_TO");
     }

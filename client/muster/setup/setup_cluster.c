@@ -1,13 +1,10 @@
 /*
- * The steps of `muster setup` for what the cluster keeps: the answers, retention, the recovery key, an administrator.
+ * The steps of `muster setup` for what the cluster keeps: the answers, retention, an administrator.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "parse/gateway_list.h"
 #include "parse/text_scan.h"
@@ -15,10 +12,6 @@
 #include "protocol/password_rule.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"
-#include "setup_file.h"
-
-#define KEY_PATH_DEFAULT "/root/muster-recovery.key"
-#define KEY_NOTE_PATH SETUP_FOLDER "/recovery-key.path"
 
 struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error)
 {
@@ -46,7 +39,7 @@ struct status setup_look_at_cluster(struct setup *setup, struct connection_error
 }
 
 /* A cluster that is yet to be formed will have the newest level. */
-static bool is_below(const struct setup *setup, uint64_t level)
+bool setup_is_below(const struct setup *setup, uint64_t level)
 {
     return setup->cluster.status.level > 0 && setup->cluster.status.level < level;
 }
@@ -177,7 +170,7 @@ int setup_store_answers(struct setup *setup)
          slice_equal(wanted.page_name, stored->page_name))) {
         return exit_code;
     }
-    if (is_below(setup, SETUP_LEVEL) || is_below(setup, rpc_setup_level(&wanted))) {
+    if (setup_is_below(setup, SETUP_LEVEL) || setup_is_below(setup, rpc_setup_level(&wanted))) {
         return setup_result(setup,
                             fail(STATUS_REFUSED,
                                  "the cluster cannot keep these options until its upgrade is "
@@ -270,56 +263,6 @@ int setup_retention(struct setup *setup)
         }
     }
     return exit_code;
-}
-
-/* ---- The recovery key ---- */
-
-int setup_note_key(struct setup *setup, const char *path)
-{
-    char whole[PATH_MAX];
-    struct stat facts;
-    if (realpath(path, whole) == NULL || stat(whole, &facts) != 0 || !S_ISREG(facts.st_mode)) {
-        return 0;
-    }
-    return setup_result(
-        setup, setup_file_write(setup, KEY_NOTE_PATH, "muster", setup_text(setup, "%s\n", whole)));
-}
-
-const char *setup_find_key(struct setup *setup)
-{
-    struct setup_file note;
-    if (failed(setup_file_read(setup, KEY_NOTE_PATH, &note))) {
-        return NULL;
-    }
-    const char *path = setup_text(setup, "%.*s", (int)strcspn(note.text, "\n"), note.text);
-    return access(path, F_OK) == 0 ? path : NULL;
-}
-
-int setup_recovery_key(struct setup *setup)
-{
-    const char *named = cli_text(setup->cli, "--recovery-key");
-    const char *first = named != NULL ? named : KEY_PATH_DEFAULT;
-    if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
-        is_below(setup, SETUP_LEVEL) || (named == NULL && setup->token.size > 0)) {
-        if (named != NULL && (setup->is_plan || setup->is_blind)) {
-            (void)fprintf(stderr,
-                          "note: setup writes only a cluster's first lasting key, so none to %s.\n"
-                          "For another, run `muster cluster recovery-key FILE`.\n",
-                          named);
-        }
-        return 0;
-    }
-    /* A file that is there may be another cluster's key, or one that an interruption left invalid. */
-    const char *path = first;
-    struct stat facts;
-    for (unsigned number = 2; lstat(path, &facts) == 0; number++) {
-        path = setup_text(setup, "%s.%u", first, number);
-    }
-    if (!setup_will(setup, "write the recovery key to %s", path)) {
-        return 0;
-    }
-    const int exit_code = setup_run(setup, "cluster recovery-key", path);
-    return exit_code != 0 ? exit_code : setup_note_key(setup, path);
 }
 
 /* ---- The administrator ---- */

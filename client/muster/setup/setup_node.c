@@ -254,6 +254,9 @@ int setup_node(struct setup *setup)
         .ports = "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT,
     };
     status = setup_write_proxy_login(setup, &unit.is_stopped);
+    if (!failed(status)) {
+        status = setup_write_root_secret(setup, file.text, &unit.is_stopped);
+    }
     if (failed(status)) {
         return setup_result(setup, status);
     }

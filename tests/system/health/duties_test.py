@@ -68,6 +68,7 @@ def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
     second.run("; ".join(f"systemctl stop {unit}" for unit in [*UNITS, "musterd", "muster-duties"]))
     second.run("systemctl start musterd; echo FOLDER=/nowhere/x >/etc/muster/snapshot.conf; "
                "! systemctl start muster-snapshot")
+    second.run("rm /run/units/muster-snapshot.failed")  # As a reboot does.
     found = wait_problems(first, "services:mx2", "host-backup:mx2", clock=clock)
     contains(found["services:mx2"], *UNITS)
     contains(first.attempt("muster doctor -o json").stdout, *found.values())

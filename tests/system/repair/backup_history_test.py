@@ -191,3 +191,17 @@ def test_a_long_list_keeps_the_damaged(world: World, cloud: Cloud) -> None:
     told = json.loads(nights.node.muster("backup", "list", "-o", "json"))
     check_equal("the rows, and those left out", (len(told["backups"]), told["left_out"]), (LISTED_MAX, 3))
     check_equal("the oldest row", (told["backups"][-1]["name"], told["backups"][-1]["state"]), (first.name, "damaged"))
+
+
+def test_an_earlier_whole_file_is_read_again(world: World, cloud: Cloud) -> None:
+    nights = Nights(found_node(world, cloud), pathlib.Path(world.directory, "whole"), "")
+    nights.folder.mkdir()
+    for _ in range(3):
+        nights.save()
+    flipped, cut, intact = nights.nights()
+    flip(flipped, flipped.stat().st_size // 2)
+    cut.write_bytes(cut.read_bytes()[:-1])
+    nights.save()
+    check_equal("the states", [nights.states()[one.name] for one in (flipped, cut, intact)],
+                ["damaged", "damaged", "good"])
+    check("backups_damaged" in problem_codes(nights.node), "the status is silent")

@@ -21,7 +21,7 @@ import ssl
 import subprocess
 
 from testenv.canary import Search
-from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.cluster import Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
 from testenv.tls import ask_from_afar, make_certificate, operator_files, tls_to

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "scratch.h"
 
 #define PATH_SIZE (SCRATCH_PATH_SIZE + 64)
@@ -86,6 +87,14 @@ static void test_places(void **state)
     check_row("a credential goes before the node's own");
     write_file(place.credentials, ROOT_SECRET_CREDENTIAL, 32, 'c', 0440);
     CHECK(read_of(&place, "", &code) == 'c');
+    check_row("the node's own stays, unless it is a copy of the credential in use");
+    CHECK_OK(root_secret_remove_copy(place.data, ""));
+    CHECK(file_is_there(place.data, "root.secret"));
+    write_file(place.data, "root.secret", 32, 'c', 0600);
+    CHECK_OK(root_secret_remove_copy(place.data, place.configured));
+    CHECK(file_is_there(place.data, "root.secret"));
+    CHECK_OK(root_secret_remove_copy(place.data, ""));
+    CHECK(!file_is_there(place.data, "root.secret"));
     check_row("a configured file goes before a credential");
     write_file(place.folder, "root", 32, 'f', 0400);
     CHECK(read_of(&place, place.configured, &code) == 'f');
