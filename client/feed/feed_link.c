@@ -12,6 +12,7 @@
 
 #include "base/back_off.h"
 #include "base/clock.h"
+#include "catalogue/cluster.h"
 
 #define REFUSALS_REPORTED_MAX 100 /* The summary counts all. */
 #define RETRY_SOON_MS 5000
@@ -370,6 +371,9 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
     unsigned wait_ms = FEED_PAUSE_MIN_MS;
     for (;;) {
         struct status status = try_each_node(link, batch, from, to);
+        if (link->on_left != NULL && (!failed(status) || failed_as(status, CODE_NODE_LEFT))) {
+            link->on_left(link->context, failed(status));
+        }
         if (!failed(status) || !may_pass(link, status.code)) {
             return status;
         }

@@ -65,6 +65,9 @@ struct feed_link {
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
     const volatile sig_atomic_t *stop; /* Non-zero: give up at once. */
+    /* Called with true when a node says that it has left its cluster, and with false when a batch is taken. May be NULL. */
+    void (*on_left)(void *context, bool has_left);
+    void *context;
 
     /* The batches of feed_link_begin() that await their feed_link_submit(), the oldest first. */
     struct feed_flight flights[FEED_FLIGHTS_MAX];

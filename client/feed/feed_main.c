@@ -983,6 +983,15 @@ static void report(struct feed *feed, struct status outcome)
     feed_losses_report_unused_zones(&feed->losses, summary.log);
 }
 
+/* A host that has left its cluster collects no more mail logs. */
+static void on_left(void *context, bool has_left)
+{
+    const struct feed *feed = context;
+    if (feed->syslog != NULL) {
+        syslog_server_suspend(feed->syslog, has_left);
+    }
+}
+
 int main(int argc, char **argv)
 {
     struct feed feed = {
@@ -1013,6 +1022,8 @@ int main(int argc, char **argv)
         .run = slice_of(feed.options.run),
         .give_up_after_ms = feed.options.give_up_after_s * 1000,
         .stop = &stop,
+        .on_left = on_left,
+        .context = &feed,
     };
     struct status status = open_log(&feed);
     bool is_open = !failed(status);

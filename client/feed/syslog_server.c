@@ -93,6 +93,7 @@ struct syslog_server {
     char datagram[65536];
 
     atomic_bool is_full; /* Read by other threads. */
+    atomic_bool is_suspended;
     uint64_t messages;
     uint64_t cuts;
     struct loss unwritten;
@@ -236,6 +237,9 @@ static void write_lines(struct syslog_server *server)
     if (is_stopping && failed(status)) {
         server->unwritten.last = status;
         drop_lines(server);
+    }
+    if (!failed(status) && atomic_load(&server->is_suspended)) {
+        status = fail(STATUS_REFUSED, "the node has left its cluster");
     }
     set_full(server, failed(status) && !is_stopping, status.message);
 }
@@ -790,6 +794,11 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
     tls_context_destroy(server->tls);
     gate_destroy(server->gate);
     free(server);
+}
+
+void syslog_server_suspend(struct syslog_server *server, bool is_suspended)
+{
+    atomic_store(&server->is_suspended, is_suspended);
 }
 
 bool syslog_server_is_full(const struct syslog_server *server)

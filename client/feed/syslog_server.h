@@ -71,6 +71,9 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
 /* Whether one of the ports is a TLS port, or one is not. */
 bool syslog_options_have_port(const struct syslog_options *options, bool is_tls);
 
+/* Take no more messages, as if the spool were full, or take them again. What the spool has stays. Any thread. */
+void syslog_server_suspend(struct syslog_server *server, bool is_suspended);
+
 /* Whether senders wait for space. Any thread. */
 bool syslog_server_is_full(const struct syslog_server *server);
 

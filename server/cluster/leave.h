@@ -5,7 +5,7 @@
  * A node that another member has removed comes to the same end by itself, once that is certain (doubt.h). Otherwise it
  * keeps its data until `cluster reset` or `cluster join`, because it may have the only copy of some records.
  *
- * From the moment it knows until `cluster init` or `cluster join`, the node is *out*. It takes no logs, so that they wait
+ * From the moment it knows until `cluster init` or `cluster join`, the node is *out*. It takes no logs, so that they stay
  * in the feeds' spools, and it shows its data only to an administrator at its socket (rpc/dispatch.c).
  *
  * SPDX-License-Identifier: Apache-2.0

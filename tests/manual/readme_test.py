@@ -12,7 +12,7 @@ import time
 from fixed_demo import ROOT
 from testenv.cloud import Cloud
 from testenv.cluster import World
-from testenv.hosts import ENVIRONMENT, Host
+from testenv.hosts import ENVIRONMENT, Host, shown_key
 from testenv.network import Network
 from testenv.terminal import answer_questions
 from testenv.wait import PATIENCE
@@ -30,7 +30,7 @@ def use_cloud(host: Host, cloud: Cloud) -> None:
                    " MUSTER_CLOUD_CA_FILE=/etc/cloud.pem\n")
 
 
-def type_at(host: Host, command: str, answers: dict[str, str]) -> str:
+def type_at(host: Host, command: str, answers: dict) -> str:
     pid, terminal = pty.fork()
     if pid == 0:
         os.execvpe("nsenter", [*host.enter, "sh", "-c", command], ENVIRONMENT)
@@ -48,7 +48,7 @@ def test_the_commands_work_as_shown(world: World) -> None:
     for host in hosts.values():
         use_cloud(host, cloud)
     answers = {"SERIAL [none]: ": f"esa1={SERIAL}", "characters: ": PASSWORD, "again: ": PASSWORD,
-               "password: ": PASSWORD, "[yes/no] ": "yes", "]: ": ""}
+               "password: ": PASSWORD, "[yes/no] ": "yes", "from there: ": shown_key, "]: ": ""}
 
     commands = re.findall(r"^(node\d)# (.*)$", (ROOT / "README.md").read_text(), re.M)
     for name, command in commands:

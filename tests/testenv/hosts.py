@@ -7,6 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import os
 import pathlib
+import re
 import secrets
 import shutil
 import socket
@@ -90,6 +91,11 @@ class Host:
         ran = self.attempt(command, stdin)
         check(ran.returncode == expect, f"{self.name}# {command}: exit {ran.returncode}\n{ran.stdout}{ran.stderr}")
         return ran.stdout + ran.stderr
+
+
+def shown_key(text: str) -> str:
+    """The recovery key that setup has shown at a terminal."""
+    return re.findall(r"a safe now:\s+(\S+)", text)[-1]
 
 
 def send_message(address: str, gateway: str, mid: int, sender: str) -> None:

@@ -25,7 +25,7 @@ from testenv.cluster import Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
 from testenv.tls import ask_from_afar, make_certificate, operator_files, tls_to
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import check, check_equal, wait_for
 
 REFUSED, UNREACHABLE, NOT_AUTHORISED = 3, 4, 5
 
@@ -134,14 +134,15 @@ def disk_after_removal(cluster, victim, made):
     told = cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
     check_equal(f"what the removal names: {told}", [word for word in made[0] + made[1] if word in told], made[0])
     before = cluster.call("cluster.status")["term"]
-    thief.settings["election_timeout_ms"] = 60000  # A thief does not let it ask by itself, and erase its data.
+    thief.settings["election_timeout_ms"] = 60000  # It must not ask by itself, or it erases its data.
     thief.start()
-    contains(thief.muster("cluster", "reset", "--check"), "the cluster has removed this node")
     key = os.path.join(cluster.world.directory, "a.key")
     for arguments in (("cluster", "token", "create"), ("export", "pause"), ("cluster", "recovery-key", key)):
         cluster.leader().muster(*arguments)  # Where it is allowed, just this is answered.
         if os.path.exists(key):
             os.remove(key)
+        thief.muster("cluster", "reset", "--check")  # It asks, and postpones the erasure.
+        check_equal("the thief's standing", thief.status()["standing"], "removed")
         code, out, err = cluster.world.muster(thief, "--timeout", "5", *arguments)
         check(code != 0, f"muster {arguments} works on a removed node: {out}{err}")
     cluster.leader().muster("export", "resume")
