@@ -231,6 +231,7 @@ add_library(tool STATIC
     muster/setup/setup_node.c
     muster/setup/setup_proxy.c
     muster/setup/setup_restore.c
+    muster/setup/setup_secrets.c
     muster/setup/setup_services.c
     muster/setup/setup_unit.c
     muster/doctor/cmd_doctor.c

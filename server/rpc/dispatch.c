@@ -28,6 +28,7 @@
 #include "catalogue/calls.h"
 #include "catalogue/cluster.h"
 #include "cluster/announce.h"
+#include "cluster/leave.h"
 #include "forward.h"
 #include "handlers/handlers.h"
 #include "handlers/session.h"
@@ -280,6 +281,24 @@ static struct status refuse_role(const struct call *call)
                                                                : rpc_role_name(call->caller.role)));
 }
 
+/* What a node that is out of its cluster (cluster/leave.h) still answers. Its users and tokens may have been revoked
+ * since, so they learn only how it stands. */
+static bool answers_out(const struct call *call)
+{
+    const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    const enum rpc_role needed = call->row->role;
+    if (call->options.session.size > 0 || needed == RPC_ROLE_GATEWAY) {
+        return false;
+    }
+    if (needed == RPC_ROLE_ANYONE || call->row->suspended == RPC_WHEN_ALWAYS ||
+        method == RPC_CLUSTER_STATUS || method == RPC_CLUSTER_RESET) {
+        return true;
+    }
+    return call->caller.role == RPC_ROLE_PEER ||
+           (call->caller.is_local && call->caller.role == RPC_ROLE_ADMIN &&
+            !rpc_role_allows(RPC_ROLE_FEED, method));
+}
+
 static struct status check_and_route(struct call *call)
 {
     const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
@@ -296,6 +315,10 @@ static struct status check_and_route(struct call *call)
     status = read_options(call);
     if (failed(status)) {
         return status;
+    }
+    if (leave_is_out(call->daemon) && !answers_out(call)) {
+        return call->daemon->removed ? fail_as(STATUS_REFUSED, CODED_NODE_REMOVED())
+                                     : fail_as(STATUS_REFUSED, CODED_NODE_LEFT());
     }
     call->route_again = check_and_route;
     if (daemon_is_suspended(call->daemon)) {

@@ -366,7 +366,8 @@ const struct cli_command setup_commands[] = {
             CLI_OPTION("--copy-to", "DESTINATION|off",
                        "Copy each backup by SFTP to USER@HOST:FOLDER"),
             CLI_OPTION("--recovery-key", "FILE",
-                       "Write the first recovery key here (default /root/muster-recovery.key)"),
+                       "Write the first recovery key here (default: show it, or with --yes "
+                       "/root/muster-recovery.key)"),
             CLI_OPTION_CHECK, CLI_OPTION_YES),
         .run = run_setup,
     },

@@ -197,7 +197,8 @@ def test_a_removed_node_is_not_rebuilt(world: World) -> None:
     check("already_member" in other.muster("cluster", "init", "second", expect=EXIT_REFUSED), "a follower knows")
     other.stop()
     leader.muster("cluster", "remove", other.name, "--force", "--yes")
+    other.settings["election_timeout_ms"] = 60000  # It asks only for the check, and so still has its data.
     other.start()
-    wait_for("the rebuild is refused, with the way out",
-             lambda: "cluster reset" in world.muster(other, "cluster", "rebuild", "--yes")[2], 60)
+    other.muster("cluster", "reset", "--check")
+    check("cluster reset" in world.muster(other, "cluster", "rebuild", "--yes")[2], "the refusal names the way out")
     check(not other.call("node.status")["suspended"], "its data can still be read")

@@ -21,7 +21,7 @@ import ssl
 import subprocess
 
 from testenv.canary import Search
-from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.cluster import Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
 from testenv.tls import ask_from_afar, make_certificate, operator_files, tls_to
@@ -108,8 +108,8 @@ def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]
     arrived = (NOT_AUTHORISED, "credentials.add needs the role admin")
     denied = (NOT_AUTHORISED, "is no longer a member; no secret was sent")
     unconfirmed = (UNREACHABLE, "0 of 2 other nodes confirmed")
+    victim.settings["election_timeout_ms"] = 60000  # It must not find out, or it erases its certificate.
     victim.start()
-    wait_for("it knows that it was removed", lambda: victim.status()["standing"] == "removed", 60, PASSING)
     for name, node, text, trusted, (code, words) in (
             ("the removed machine", victim, listing, "", denied),
             ("blanks and CRLF", victim, re.sub("(muster-node.*)", " \\1 \r", listing), "", denied),
@@ -134,14 +134,15 @@ def disk_after_removal(cluster, victim, made):
     told = cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
     check_equal(f"what the removal names: {told}", [word for word in made[0] + made[1] if word in told], made[0])
     before = cluster.call("cluster.status")["term"]
+    thief.settings["election_timeout_ms"] = 60000  # It must not ask by itself, or it erases its data.
     thief.start()
-    wait_for("it is told that it was removed",
-             lambda: any("removed" in problem["what"] for problem in thief.status().get("problems", [])), 60, PASSING)
     key = os.path.join(cluster.world.directory, "a.key")
     for arguments in (("cluster", "token", "create"), ("export", "pause"), ("cluster", "recovery-key", key)):
         cluster.leader().muster(*arguments)  # Where it is allowed, just this is answered.
         if os.path.exists(key):
             os.remove(key)
+        thief.muster("cluster", "reset", "--check")  # It asks, and postpones the erasure.
+        check_equal("the thief's standing", thief.status()["standing"], "removed")
         code, out, err = cluster.world.muster(thief, "--timeout", "5", *arguments)
         check(code != 0, f"muster {arguments} works on a removed node: {out}{err}")
     cluster.leader().muster("export", "resume")

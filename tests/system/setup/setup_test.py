@@ -13,7 +13,7 @@ import subprocess
 import time
 
 from testenv.cluster import World
-from testenv.hosts import ENVIRONMENT, Host, find_on_page, send_message
+from testenv.hosts import ENVIRONMENT, Host, find_on_page, send_message, shown_key
 from testenv.network import Network
 from testenv.terminal import answer_questions
 from testenv.wait import PATIENCE, Failure, check, check_equal, contains, wait_for
@@ -299,6 +299,14 @@ def own_certificate(host: Host) -> None:
     shake_hands(host, "/root/crt", "page.example")
 
 
+def check_secrets_are_apart(host: Host, key: str) -> None:
+    """The key opens the host's backup, and is in none of its files."""
+    host.run("muster backup verify /var/backups/muster/*.snapshot --recovery-key-file -", key)
+    host.run("grep -rqFf - /root /etc /var", key, expect=1)
+    host.run("test ! -e /var/lib/muster/root.secret")
+    check_equal("the root secret", host.run("stat -c '%U %a %s' /etc/credstore/muster-root-secret"), "root 600 32\n")
+
+
 def at_a_terminal(host: Host) -> None:
     """Somebody has started musterd before, without a configuration."""
     host.run("systemctl start musterd")
@@ -308,7 +316,7 @@ def at_a_terminal(host: Host) -> None:
                "[8443]: ": "9443", "[90]: ": "", "[7]: ": "forever",
                "problems [none]: ": "", "FOLDER [none]: ": "", "[admin]: ": "",
                "12 characters: ": PASSWORD, "again: ": PASSWORD,
-               "[yes/no] ": "yes"}
+               "[yes/no] ": "yes", "from there: ": shown_key}
     pid, terminal = pty.fork()
     if pid == 0:
         os.execvpe("nsenter", [*host.enter, "muster", "setup"], ENVIRONMENT)
@@ -316,6 +324,7 @@ def at_a_terminal(host: Host) -> None:
     os.close(terminal)
     check(os.waitpid(pid, 0)[1] == 0 and PASSWORD not in text, text)
     check_equal("the cluster", ask(host, "status")["name"], "lab")
+    check_secrets_are_apart(host, shown_key(text))
     send_message(host.address, "esa2", 4, "fourth@example.org")
     check_equal("found", find_on_page(f"{host.address}:9443", "admin", PASSWORD, "fourth@example.org"), [("B", 4)])
     host.run("muster setup --syslog off --page off --yes; ! systemctl is-active muster-web")
@@ -421,6 +430,44 @@ def converse(host: Host, command: str, dialogue: list[tuple[str, str]]) -> str:
         os.waitpid(pid, 0)
 
 
+def test_the_key_of_a_scripted_setup_is_taken_off_the_host(world: World) -> None:
+    network = Network(world, ["a", "b"])
+    host, other = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
+    host.run("muster setup --cluster hq --page off --admin ann --password-file - --yes", PASSWORD)
+    other.run("muster setup --join - --yes", token_of(host))
+    key = host.file("/root/muster-recovery.key").read_text().strip()
+    wait_for("the other host knows of the key", lambda: "recovery key lies" in other.attempt("muster status").stdout)
+    contains(other.run("muster cluster remove mx1 --yes", expect=REFUSED), "the recovery key still lies on mx1")
+    text = converse(host, "muster setup", [("[yes/no] ", "yes"), *(("there: ", one) for one in (key[:-1], "", "", ""))])
+    contains(text, "not the key that was shown")
+    check(host.file("/root/muster-recovery.key").exists(), "a key was deleted that nobody has confirmed")
+    check_equal("the key", shown_key(converse(host, "muster setup", [("[yes/no] ", "yes"), ("there: ", key)])), key)
+    check_secrets_are_apart(host, key)
+    host.run("muster cluster leave --yes")
+
+
+def test_the_package_moves_the_root_secret_and_purges_data_only_on_request(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("systemctl start musterd")
+    wait_for("a cluster", lambda: host.attempt("muster cluster init hq").returncode == 0)
+    secret = host.file("/var/lib/muster/root.secret").read_bytes()
+    host.run("systemctl stop musterd; mkdir -p /run/systemd/system /run/idle; touch /etc/muster/musterd.conf; "
+             "for name in systemctl systemd-sysusers systemd-tmpfiles deb-systemd-invoke; do "
+             "ln -s /bin/true /run/idle/$name; done")
+    script = "PATH=/run/idle:$PATH sh /units/debian/"
+    host.run(f"echo 'data_directory = /srv/muster' >/etc/muster/musterd.conf; {script}postinst configure 0.8.0; "
+             "test ! -e /etc/credstore; : >/etc/muster/musterd.conf")
+    host.run(f"{script}postinst configure 0.8.0; test -e /var/lib/muster/root.secret")
+    check_equal("the credential", host.file("/etc/credstore/muster-root-secret").read_bytes(), secret)
+    for _ in range(2):
+        host.run("systemctl start musterd")
+        check_equal("the cluster", wait_for("a status", lambda: ask(host, "status"), ignore=(Failure,))["name"], "hq")
+        host.run("systemctl stop musterd; test ! -e /var/lib/muster/root.secret")
+        contains(host.run(f"{script}postrm purge"), "/var/lib/muster is kept")
+    host.run(f"MUSTER_PURGE_DATA=yes {script}postrm purge")
+    check_equal("what is left", host.run("find /etc /var/lib -name '*muster*'"), "")
+
+
 def test_a_wrong_answer_is_asked_for_again(world: World) -> None:
     host = Host(world, Network(world, ["a"]), "a", "mx1")
     answers = {f"[{host.address}]: ": ["192.0.2.1", ""], "[muster]: ": ["h q", "hq"],
@@ -467,7 +514,7 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     check_equal("the newest copy", ask(host, "status")["backup"]["copied_to"], "tape")
 
     def problem() -> list[str]:
-        return [one["what"] for one in ask(host, "status")["problems"] if one["code"] == "logs_after_leaving"]
+        return [one["what"] for one in ask(host, "status")["problems"] if one["code"] == "left"]
     send_message(host.address, "esa2", 2, "second@example.org")
     wait_for("its feed is known", lambda: '"mx2:' in host.run("muster appliance list -o json"), 60)
     host.run("muster cluster resume --yes")
@@ -476,6 +523,12 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     check("esa2 sends mail_logs to mx2:" in text and "esa1" not in text, text)
     contains(host.run("muster snapshot copied /root/backup --to tape", expect=REFUSED), "another cluster")
     send_message(host.address, "esa1", 3, "third@example.org")
-    wait_for("the node names the gateway", lambda: "esa1" in "".join(problem()), 60)
+    contains("".join(problem()), "takes no logs")
+    wait_for("the receiver collects no more",
+             lambda: "over TCP waits" in host.file("/var/log/muster-syslog@mail.log").read_text(), 60)
+    send_message(host.address, "esa1", 4, "fourth@example.org")
     host.run("muster cluster init own")
     check_equal("in a cluster of its own", problem(), [])
+    for sender in ("third", "fourth"):
+        wait_for(f"the {sender} message, which has waited",
+                 lambda name=sender: ask(host, f"records search from:{name}@example.org").get("records"), 60)
