@@ -183,6 +183,9 @@ struct consensus {
     size_t log_size;           /* Plain bytes applied since the last snapshot. */
     raft_index restore_index;  /* The index of the snapshot that libraft is about to restore. */
     uint64_t snapshot_not_before_ms;
+    /* From then on a snapshot is due by age. The log is scrubbed once that of `scrub_index` is stored; 0: none waits. */
+    uint64_t scrub_at_ms;
+    raft_index scrub_index;
 
     uint64_t proposal_count;
     uint64_t entry_count;

@@ -2,6 +2,9 @@
  * When the log is cut. libraft's snapshot is only a manifest: the machine's description of a state
  * that is on its disk. The state itself travels apart from it (catch_up.c).
  *
+ * The log is cut by size, and once a day. At 100 messages a day, size alone would keep deleted mail readable in it for
+ * years. The daily cut also takes the trailing entries off the disk; they stay in memory for slow followers.
+ *
  * The store is never behind the log's snapshot, and a start that finds it so says that the store was
  * lost instead of going on with a hole.
  *
@@ -19,6 +22,9 @@
 #define THRESHOLD_NOW 1U
 #define SLOW_SHARE 4U  /* A snapshot is slow that takes this part of an election time-out. */
 #define RETRY_MS 5000U /* After a snapshot that failed, which is most likely a full disk. */
+/* The first cut by age comes sooner, for a node that is restarted daily. */
+#define SCRUB_FIRST_MS UINT64_C(3600000)
+#define SCRUB_EVERY_MS UINT64_C(86400000)
 
 static uint64_t machine_index(const struct consensus *node)
 {
@@ -43,10 +49,30 @@ static void note_time(struct consensus *node, uint64_t for_us)
     }
 }
 
+/* Without room for a new segment, the next day tries again. */
+static void scrub_once_stored(struct consensus *node)
+{
+    struct wal_stats stats;
+    wal_stats(node->wal, &stats);
+    if (stats.snapshot_index >= node->scrub_index) {
+        const struct status status = wal_scrub(node->wal);
+        (void)status;
+        node->scrub_index = 0;
+    }
+}
+
 void snapshot_turn(struct consensus *node)
 {
-    bool due = node->log_size >= node->options.snapshot_after_size &&
-               node_now_ms(node) >= node->snapshot_not_before_ms;
+    const uint64_t now_ms = node_now_ms(node);
+    if (node->scrub_at_ms == 0) {
+        node->scrub_at_ms = now_ms + SCRUB_FIRST_MS;
+    }
+    if (node->scrub_index != 0) {
+        scrub_once_stored(node);
+    }
+    bool due =
+        (node->log_size >= node->options.snapshot_after_size || now_ms >= node->scrub_at_ms) &&
+        now_ms >= node->snapshot_not_before_ms;
     due = !catch_up_holds_log(node, due) && due;
     raft_set_snapshot_threshold(&node->raft, due ? THRESHOLD_NOW : THRESHOLD_NEVER);
 }
@@ -110,6 +136,10 @@ int snapshot_take(struct raft_fsm *fsm, struct raft_buffer *buffers[], unsigned 
     catch_up_before_cut(node);
     raft_set_snapshot_trailing(&node->raft, snapshot_trailing_count(node));
     node->log_size = 0;
+    if (node_now_ms(node) >= node->scrub_at_ms) {
+        node->scrub_at_ms = node_now_ms(node) + SCRUB_EVERY_MS;
+        node->scrub_index = raft_last_applied(&node->raft);
+    }
     node->snapshots_taken++;
     note_time(node, for_us);
     snapshot_turn(node);

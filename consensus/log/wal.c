@@ -359,6 +359,26 @@ struct status wal_snapshot_put(struct wal *wal, struct wal_request *request,
     return OK;
 }
 
+struct status wal_scrub(struct wal *wal)
+{
+    struct wal_request *request = alloc_try_bytes(sizeof *request);
+    if (request == NULL) {
+        return fail(STATUS_NO_MEMORY, "scrub the log");
+    }
+    *request = (struct wal_request){.kind = WAL_SCRUB, .detached = true};
+    (void)pthread_mutex_lock(&wal->mutex);
+    const struct wal_plan plan = {.offset = WAL_RECORDS_AT, .rolls = wal->plan.rolls + 1};
+    const struct status status = plan_allocate(wal, &plan, 1);
+    if (failed(status)) {
+        free(request);
+    } else {
+        wal->plan = plan;
+        enqueue(wal, request);
+    }
+    unlock_and_wake(wal);
+    return status;
+}
+
 struct status wal_snapshot_get(struct wal *wal, struct raft_snapshot **out)
 {
     (void)pthread_mutex_lock(&wal->mutex);

@@ -198,6 +198,13 @@ MUST_USE struct status wal_snapshot_put(struct wal *wal, struct wal_request *req
                                         const struct raft_snapshot *snapshot, unsigned trailing,
                                         wal_done done);
 
+/*
+ * Rid the files of the entries that the last snapshot covers, trailing ones included. The log continues in a new
+ * segment, and every spare is replaced, because it has the bytes of its former life. A segment that also has a later
+ * entry stays. There is nothing to wait for. Fails with STATUS_FULL, STATUS_NO_MEMORY, or what poisoned the log.
+ */
+MUST_USE struct status wal_scrub(struct wal *wal);
+
 /* A copy of the last snapshot that is on disk, raft_malloc()ed for raft to release. From memory and
  * at once; an answer to raft must still come from the loop. STATUS_NOT_FOUND, STATUS_NO_MEMORY. */
 MUST_USE struct status wal_snapshot_get(struct wal *wal, struct raft_snapshot **out);

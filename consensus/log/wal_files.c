@@ -148,6 +148,36 @@ struct status wal_spares_fill(struct wal *wal, unsigned count)
     return OK;
 }
 
+/* New spares stand first, so the last one is the oldest. Mutex held. */
+static struct status spare_remove_oldest(struct wal *wal)
+{
+    struct wal_file **link = &wal->spares;
+    while ((*link)->next != NULL) {
+        link = &(*link)->next;
+    }
+    char name[DISK_NAME_SIZE];
+    wal_file_name(WAL_FILE_SPARE, (*link)->number, name);
+    wal->stats.disk_size -= (*link)->size;
+    wal->spare_count--;
+    free(*link);
+    *link = NULL;
+    return wal->disk->unlink(wal->disk->context, name);
+}
+
+struct status wal_spares_renew(struct wal *wal)
+{
+    struct status status = OK;
+    (void)pthread_mutex_lock(&wal->mutex);
+    for (unsigned left = wal->spare_count; left > 0 && !failed(status); left--) {
+        status = spare_add(wal);
+        if (!failed(status)) {
+            status = spare_remove_oldest(wal);
+        }
+    }
+    (void)pthread_mutex_unlock(&wal->mutex);
+    return status.code == STATUS_FULL || status.code == STATUS_NO_MEMORY ? OK : status;
+}
+
 /* Make the spare the segment after the current one; leaves it open in `*out`. */
 static struct status segment_begin(struct wal *wal, struct wal_file *spare,
                                    const struct wal_header *header, int *out)

@@ -56,6 +56,7 @@ enum wal_kind {
     WAL_STATE,
     WAL_TRUNCATE,
     WAL_SNAPSHOT,
+    WAL_SCRUB,
 };
 
 /* Records on their way into one write. */
@@ -150,6 +151,9 @@ bool wal_file_parse(const char *name, enum wal_file_kind *kind, uint64_t *number
 /* Allocate spares until there are `count`. A failure that is not about room poisons the log. Mutex
  * held. */
 MUST_USE struct status wal_spares_fill(struct wal *wal, unsigned count);
+
+/* Replace each spare by a new file, as far as there is room for one more. Writer, mutex not held. */
+MUST_USE struct status wal_spares_renew(struct wal *wal);
 
 /* Close the current segment, which must be written and synced, and begin the next in a spare; its
  * BEGIN is staged. Writer, mutex not held. */

@@ -92,13 +92,9 @@ struct status wal_sync(struct wal *wal)
     return OK;
 }
 
-/* The same step that wal_place() took when the request was accepted. */
-static struct status make_room(struct wal *wal, size_t record_size)
+/* Begin one of the files that accepting has planned. */
+static struct status roll_as_planned(struct wal *wal)
 {
-    struct wal_plan plan = {.offset = wal->staged};
-    if (!wal_place(wal->segment_size, &plan, record_size)) {
-        return OK;
-    }
     struct status status = wal_sync(wal);
     if (!failed(status)) {
         status = wal_roll(wal);
@@ -110,6 +106,13 @@ static struct status make_room(struct wal *wal, size_t record_size)
         (void)pthread_mutex_unlock(&wal->mutex);
     }
     return status;
+}
+
+/* The same step that wal_place() took when the request was accepted. */
+static struct status make_room(struct wal *wal, size_t record_size)
+{
+    struct wal_plan plan = {.offset = wal->staged};
+    return wal_place(wal->segment_size, &plan, record_size) ? roll_as_planned(wal) : OK;
 }
 
 struct status wal_stage(struct wal *wal, struct wal_record *record)
@@ -264,6 +267,22 @@ static struct status put_snapshot(struct wal *wal, struct wal_request *request)
     return wal_release(wal, keep);
 }
 
+/* The new segment's BEGIN has the term and the vote, so it is synced before the old segments go. */
+static struct status scrub(struct wal *wal)
+{
+    struct status status = wal_spares_renew(wal);
+    if (!failed(status)) {
+        status = roll_as_planned(wal);
+    }
+    if (!failed(status)) {
+        status = wal_sync(wal);
+    }
+    if (!failed(status) && wal->manifest != NULL) {
+        status = wal_release(wal, wal->manifest->index);
+    }
+    return failed(status) ? status : wal_spares_renew(wal);
+}
+
 static struct status run_request(struct wal *wal, struct wal_request *request)
 {
     switch ((enum wal_kind)request->kind) {
@@ -271,6 +290,7 @@ static struct status run_request(struct wal *wal, struct wal_request *request)
     case WAL_STATE: return stage_state(wal, request);
     case WAL_TRUNCATE: return stage_truncate(wal, request);
     case WAL_SNAPSHOT: return put_snapshot(wal, request);
+    case WAL_SCRUB: return scrub(wal);
     }
     return OK;
 }

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import base64
+import itertools
 import json
 import os
 import pathlib
@@ -16,6 +17,7 @@ from testenv.clock import Clock
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.feed import Feed, write
 from testenv.log_lines import DELIVERED, LINK, START_S, bare_lines, lines, request, stamped
+from testenv.raft_log import read_expanded
 from testenv.releases import release_build
 from testenv.rpc import RpcError
 from testenv.stored import DAY_S, kept, reports, submit_mail
@@ -345,3 +347,33 @@ def test_triage_at_a_full_store_after_an_upgrade(world: World) -> None:
                                    "message": triage["message"]}, 60)
     assert plan["wave"]["message_count"] == 1
     assert "indexing older records" not in node.tail(200).rpartition('"started"')[2]
+
+
+def test_expired_mail_leaves_the_raft_log(world: World) -> None:
+    """A few messages are far too little for a cut by size."""
+    cluster = Cluster(world, 3, **STEADY)
+    clocks = [Clock(node) for node in cluster.nodes]
+    cluster.form()
+
+    def holders() -> list[str]:
+        return [node.name for node in cluster.nodes if any(
+            b"Your biopsy" in read_expanded(str(path)) for path in pathlib.Path(node.data).rglob("*")
+            if path.suffix in (".wal", ".spare"))]
+    Feed(cluster.leader()).mail("MX", lines(1, "ann", DELIVERED, subject="Your biopsy"))
+    wait_for("every log has the subject", lambda: len(holders()) == 3)
+    cluster.leader().muster("retention", "set", "mail", "1", "--yes")
+    wait_kept(cluster, mail=0, web=0, blocked=0)
+    for clock in clocks:
+        clock.shift(0, DAY_S)
+    mids = itertools.count(2)
+
+    def is_cut() -> bool:
+        submit_mail(cluster, next(mids), 1, 0)
+        return not holders()
+    wait_for("no log has the subject", is_cut, 30, PASSING)
+    count = counted(cluster, "mail")
+    for node in cluster.nodes:
+        node.kill()
+    for node in cluster.nodes:
+        node.start()
+    check_equal("messages after a restart", counted(cluster, "mail"), count)

@@ -298,6 +298,11 @@ static void do_snapshot(struct world *world)
 
 static void do_one(struct world *world)
 {
+    if (pick(world, 24) == 0) {
+        /* It changes nothing that the model knows, and may be refused. */
+        const struct status scrubbed = wal_scrub(world->wal);
+        (void)scrubbed;
+    }
     uint64_t roll = pick(world, 100);
     if (roll < 45) {
         do_append(world);

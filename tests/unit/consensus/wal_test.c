@@ -162,6 +162,22 @@ static void test_snapshot(void **state)
     reopen_expect(2, 0, stats.first_index, 600);
 }
 
+static void test_scrub(void **state)
+{
+    (void)state;
+    struct wal *wal = open_log();
+    CHECK_OK(wal_set_term(wal, 2));
+    CHECK_OK(wal_set_vote(wal, 7));
+    for (uint64_t next = 1; next <= 600; next += 10) {
+        CHECK_OK(harness_append_now(wal, next, 2, 10, 400));
+    }
+    CHECK_OK(harness_snapshot(wal, 600, 2, 500));
+    CHECK_OK(wal_scrub(wal));
+    CHECK_OK(harness_append_now(wal, 601, 2, 2, 400));
+    harness_close(wal);
+    reopen_expect(2, 7, 601, 602);
+}
+
 static void test_install(void **state)
 {
     (void)state;
@@ -333,6 +349,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_group_commit, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_truncate, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_snapshot, make_directory, remove_directory),
+        cmocka_unit_test_setup_teardown(test_scrub, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_install, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_bootstrap, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_two_openers, make_directory, remove_directory),
