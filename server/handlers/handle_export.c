@@ -5,7 +5,6 @@
  */
 #include <stdbool.h>
 
-#include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/cloud.h"
 #include "cloud/cloud.h"

@@ -1555,6 +1555,7 @@ export interface Tables {
     has_left?: boolean;
     groups?: string[];
     releases?: boolean;
+    of_case?: boolean;
   };
   wave_plan: {
     wave: Wave;
@@ -1705,7 +1706,6 @@ export interface Tables {
   };
   plan_mailboxes: {
     offered: boolean;
-    takes_all: boolean;
     groups: GroupMailboxes[];
   };
   group_mailboxes: {
@@ -1761,6 +1761,7 @@ export interface Tables {
     group_ids: string[];
     removal_count: number;
     removable_count: number;
+    needs_tick: boolean;
   };
   decided_group: {
     ticked: boolean;
