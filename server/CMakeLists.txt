@@ -348,6 +348,7 @@ add_room(server
         access/ldap_library.c
         handlers/case_view.c
         handlers/directory_sessions.c
+        handlers/directory_tokens.c
         handlers/handle_access.c
         handlers/handle_admit.c
         handlers/alert_closing.c

@@ -543,6 +543,7 @@ static void init_chores(struct life *life)
     damaged_files_init(&life->damaged_files, runner);
     filter_maker_init(&life->filter_maker, runner);
     summary_maker_init(&life->summary_maker, runner);
+    directory_tokens_init(&life->directory_tokens, runner);
 }
 
 int life_run(const struct config *config, struct life_next *next)

@@ -17,6 +17,7 @@
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
 #include "handlers/directory_sessions.h"
+#include "handlers/directory_tokens.h"
 #include "handlers/session.h"
 #include "health/arrivals.h"
 #include "health/host_duties.h"
@@ -69,6 +70,7 @@ struct life {
     struct inspector inspector;
     struct access_log access_log;
     struct directory_sessions directory;
+    struct directory_tokens directory_tokens;
     struct key_worker key;        /* The daemon points to this one, */
     struct damage damage;         /* this one */
     struct succession succession; /* this one, carried out if `restart` when all is closed, */

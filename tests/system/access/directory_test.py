@@ -272,6 +272,25 @@ def test_a_locked_account_is_signed_out(node: Node, slapd: Slapd) -> None:
     check("is locked" in node.muster("directory", "check", "otto", expect=3), "the check says why")
 
 
+def test_tokens_end_with_the_group(node: Node, slapd: Slapd) -> None:
+    def names() -> list[str]:
+        return [one["name"] for one in node.call("api.token.list").get("tokens", [])]
+
+    enable(node, slapd)
+    node.muster("api", "token", "create", "roots", "viewer")
+    session = sign_in(node, "ada")["session"]
+    for name in ("first", "second"):
+        node.call("api.token.create", {"name": name, "role": "admin", "session": session})
+    slapd.tool("slapmodify", f"dn: {GROUPS['admins']}\nchangetype: delete\n")
+    wait_for("the missing group is noticed", lambda: "the directory does not answer" in node.tail(200))
+    slapd.tool("slapadd", f"dn: {GROUPS['admins']}\nobjectClass: groupOfNames\nmember: cn=ada,{BASE}\n"
+                          f"member: cn=vera,{BASE}\n")
+    wait_for("ada is an administrator again", lambda: sign_in(node, "ada").get("role") == "admin")
+    check_equal("after the group was missing", names(), ["roots", "first", "second"])
+    slapd.tool("slapmodify", f"dn: {GROUPS['admins']}\nchangetype: modify\ndelete: member\nmember: cn=ada,{BASE}\n")
+    wait_for("her tokens are revoked", lambda: names() == ["roots"])
+
+
 def losing_groups(world: World, node: Node, slapd: Slapd) -> None:
     ada, vic, otto = sign_in(node, "ada"), sign_in(node, "vic"), sign_in(node, "otto")
     browser = begin(world, node)
