@@ -43,8 +43,8 @@ enum verdict_step {
 /* One value of a question. */
 struct verdict_want {
     struct record_observable observable; /* Normalised. */
-    bool
-        is_unchosen_link; /* A URL that a screen merely shows: it can hold a token, so it is not sent. */
+    /* A URL that a screen merely shows. It can hold a token, so it is not sent. */
+    bool is_unchosen_link;
     struct verdict_key key;
     enum verdict_step step;
     unsigned batch;             /* ASKED: in which. */

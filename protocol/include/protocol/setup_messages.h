@@ -11,8 +11,8 @@
 #define RPC_SETUP_TEXT_SIZE_MAX 4096
 #define RPC_SETUP_COPY_LEVEL 5 /* From which on a cluster keeps `smtp` and `copy_to`. */
 #define RPC_SETUP_NAME_LEVEL 8 /* From this level on, a cluster keeps `page_name`. */
-#define RPC_SETUP_SENDERS_LEVEL                                                                    \
-    9 /* Older tools would take a gateway's addresses for its serial number. */
+/* Below this level, a tool could take a gateway's addresses for its serial number. */
+#define RPC_SETUP_SENDERS_LEVEL 9
 
 /* Begins the serial number that musterd derives for a host that is no appliance. */
 #define RPC_SERVER_SERIAL_PREFIX "server-"
