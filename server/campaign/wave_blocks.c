@@ -6,6 +6,7 @@
 #include "wave_blocks.h"
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "catalogue/groups.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
@@ -394,7 +395,7 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
             struct rpc_wave_block *block = &choosing.blocks[kind][i];
             const uint64_t start_ms = find_start(report, reading->wave.first_ms, direct,
                                                  (enum block_kind)kind, block->value);
-            judge(&choosing, (enum block_kind)kind, start_ms, block);
+            judge(&choosing, (enum block_kind)kind, number_max(start_ms, model->recent_ms), block);
             insert_block(blocks, count++, block);
         }
     }

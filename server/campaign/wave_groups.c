@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/hex.h"
+#include "base/number.h"
 #include "catalogue/groups.h"
 #include "node/view_text.h"
 #include "protocol/record_result.h"
@@ -332,9 +333,12 @@ static struct coded tell_history(const struct table *table, struct slice address
     if (address.size == 0 || sender_is_tagged(address) || !search_choice_is_key(&sender)) {
         return (struct coded){0};
     }
-    const struct search_count from = wave_past_count(report, sender, table->first_ms);
+    const uint64_t recent_ms = table->model->recent_ms;
+    const struct search_count from =
+        wave_past_count(report, sender, number_max(table->first_ms, recent_ms));
     const struct search_count to =
-        wave_past_count(report, (struct search_choice){RECORD_KEY_RECIPIENT, address}, first_ms);
+        wave_past_count(report, (struct search_choice){RECORD_KEY_RECIPIENT, address},
+                        number_max(first_ms, recent_ms));
     const bool is_exact = from.is_exact && to.is_exact;
     if (from.count + to.count == 0) {
         return coded_make(&report->arena,

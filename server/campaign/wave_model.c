@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
@@ -41,11 +42,41 @@ static bool is_outside_from(const struct wave_member *member, struct slice domai
 
 /* ---- What is new ---- */
 
+#define DAY_MS UINT64_C(86400000)
+/* A campaign that begins on Friday is still new on Monday. */
+#define RECENT_MS (3 * DAY_MS)
+/* A partner who writes once a month has written within this time. */
+#define HISTORY_MIN_MS (45 * DAY_MS)
+
 struct study {
     struct report *report;
     const struct wave_reading *reading;
     struct wave_model *model;
+    /* Mail before this time makes a value familiar. */
+    uint64_t first_ms;
 };
+
+/* A search for a bank finds twelve alike statements, and nothing before the first. But mail that has reached people for
+ * months without being flagged is no campaign, so the first eleven are the past of the twelfth. */
+static uint64_t find_recent(const struct wave_reading *reading)
+{
+    const uint64_t recent_ms = number_minus(reading->wave.last_ms, RECENT_MS);
+    for (size_t i = 0; i < reading->member_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        if (member->message.at_ms < recent_ms && member->is_delivered && !member->is_threat) {
+            return recent_ms;
+        }
+    }
+    return 0;
+}
+
+/* Whether the retention may have deleted all earlier mail of a regular sender. */
+static bool lacks_history(const struct study *study)
+{
+    const struct archive_reach *reach = study->report->reach;
+    return reach != NULL && reach->deleted_before_ms[ARCHIVE_MAIL] != 0 &&
+           reach->deleted_before_ms[ARCHIVE_MAIL] + HISTORY_MIN_MS > study->first_ms;
+}
 
 static void add_familiarity(enum familiarity *sum, enum familiarity found)
 {
@@ -58,8 +89,8 @@ static void add_familiarity(enum familiarity *sum, enum familiarity found)
 static enum familiarity probe(struct study *study, struct search_choice choice, bool tells)
 {
     struct wave_model *model = study->model;
-    const enum familiarity found = wave_past_probe(
-        study->report, choice, tells ? model->since_ms : study->reading->wave.first_ms);
+    const enum familiarity found =
+        wave_past_probe(study->report, choice, tells ? model->since_ms : study->first_ms);
     add_familiarity(&model->familiarity, found);
     return found;
 }
@@ -92,7 +123,7 @@ static void study_sender(struct study *study)
         choice = (struct search_choice){RECORD_KEY_SENDER_DOMAIN, record_address_domain(sender)};
     }
     if (probe(study, choice, false) == FAMILIARITY_KNOWN &&
-        wave_past_was_stopped(study->report, choice, study->reading->wave.first_ms)) {
+        wave_past_was_stopped(study->report, choice, study->first_ms)) {
         study->model->familiarity = FAMILIARITY_NEW;
     }
 }
@@ -106,7 +137,7 @@ static void study_reply_to(struct study *study)
         domain.size > 0 ? RECORD_KEY_SENDER : RECORD_KEY_SENDER_DOMAIN, logged};
     if (is_other_site(domain.size > 0 ? domain : logged,
                       record_address_domain(study->model->sender)) &&
-        wave_past_probe(study->report, sender, study->reading->wave.first_ms) == FAMILIARITY_NEW) {
+        wave_past_probe(study->report, sender, study->first_ms) == FAMILIARITY_NEW) {
         (void)probe(study, (struct search_choice){RECORD_KEY_REPLY_TO, logged}, false);
     }
 }
@@ -258,14 +289,19 @@ void wave_model_take_guesses(struct wave_model *model, struct codec_list guesses
 void wave_model_study(struct report *report, const struct wave_reading *reading,
                       struct wave_model *model)
 {
-    struct study study = {report, reading, model};
+    model->recent_ms = model->is_of_search ? find_recent(reading) : 0;
+    model->since_ms = number_max(model->since_ms, model->recent_ms);
+    struct study study = {report, reading, model,
+                          number_max(reading->wave.first_ms, model->recent_ms)};
     const struct wave_member *member = model->member;
     model->familiarity = FAMILIARITY_KNOWN;
     model->is_partly_logged |= member->is_crowded;
     model->sender = normalise_sender(report, member->message.sender, true);
     study_sender(&study);
     study_reply_to(&study);
-    model->named_familiarity = model->familiarity;
+    model->named_familiarity = model->familiarity == FAMILIARITY_NEW && lacks_history(&study)
+                                   ? FAMILIARITY_UNKNOWN
+                                   : model->familiarity;
     study_links(&study);
     for (size_t i = 0; i < member->files.count; i++) {
         char buffer[RECORD_KEY_SIZE_MAX + 1];

@@ -48,6 +48,9 @@ struct wave_model {
     /* Of its links and files, those that are or may be new. */
     size_t new_count;
 
+    /* Earlier mail is the past, even if it is in the wave. 0 if none of the wave is. */
+    uint64_t recent_ms;
+
     /* Without a tag. */
     struct slice sender;
 

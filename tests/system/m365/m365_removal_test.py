@@ -234,7 +234,7 @@ def test_only_the_ticked_group_moves_with_each_of_its_deliveries(site: Site, nod
     site.feed()
     contains(node.muster(*CONTAIN, *ACT, expect=WARNING), "5 delivered copies stay in groups without a tick")
     group = node.call("case.plan", QUERY)["groups"][0]["id"]
-    contains(node.muster(*CONTAIN, "--group", group, "--case", "1", *ACT, expect=WARNING), "Removed: 2.", "doubt: 1.")
+    contains(node.muster(*CONTAIN, "--group", group, *ACT, expect=WARNING), "Removed: 2.", "doubt: 1.")
     assert [one.folder for one in (first, second, bob, warning)] == [RECOVERABLE, RECOVERABLE, "inbox", "inbox"]
     node.muster("removal", "undo", "1", *ACT)
     assert (first.folder, second.folder) == ("inbox", "junkemail")

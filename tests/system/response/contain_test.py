@@ -643,7 +643,7 @@ def test_more_blocks_than_are_offered(site: Site) -> None:
                                     plan["more_telling"]), (0, ["email", "url"], True))
     contains(site.node.muster("case", "contain", "domain:lots.example", "--reason", "why", expect=EXIT_USAGE),
              "more envelope senders than", "more links than")
-    site.contain("domain:lots.example", "--block", "domain", *ACT)
+    site.contain("domain:lots.example", "--block", "domain", *ACT, expect=EXIT_LEFT)
 
 
 def test_more_copies_than_a_gateway_shows(site: Site) -> None:
@@ -719,7 +719,7 @@ def test_a_case_outlasts_a_restore(site: Site) -> None:
     done = site.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
     check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")
     contains(site.node.muster("case", "contain", "sender:new@other.example", *ACT, expect=EXIT_REFUSED),
-             "since a restore\n  how to fix: An administrator")
+             "since a restore\n  how to fix: No user or token")
     check_equal("calls while paused", site.two.state()["requests"], [])
 
 

@@ -116,7 +116,6 @@ test('contain: without a tick only the case is saved, and a release spares threa
     await dialog.getByLabel('Release 0 held copies').check();
     await dialog.getByText('Only the case is saved.').waitFor();
     await dialog.getByLabel('Title of the case').fill('Our own drill');
-    await dialog.getByLabel('Reason').fill('An exercise');
     await dialog.locator('[type=submit]').click();
     await dialog.getByText('3 other copies are left alone.').waitFor();
     assert.deepEqual((await site.appliance('sma')).released, []);
