@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "catalogue/containment.h"
 #include "email_danger.h"
+#include "health/arrivals.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "response/remedy_form.h"
@@ -16,6 +17,7 @@
 #include "search/case_marks.h"
 #include "search/reads.h"
 #include "store/command.h"
+#include "store/imports.h"
 
 struct judging {
     struct read_job job; /* First. */
@@ -147,6 +149,22 @@ static struct status judge(struct read_job *job)
     return failed(status) ? status : alerts.status;
 }
 
+/* Whether the cluster lacks the copy's message only because its lines wait at a feed, or because they were undone. */
+static bool is_log_withheld(struct call *call, const struct action_view *copy)
+{
+    char id[RECORD_ID_SIZE];
+    const struct message_record named = {.mid = copy->gateway_mid != 0 ? copy->gateway_mid
+                                                                       : copy->mid};
+    const struct story_query query = {.kind = RECORD_MESSAGE,
+                                      .serial = copy->serial,
+                                      .id = slice_of(message_record_id(&named, id))};
+    struct undone_message undone = {0};
+    return feed_troubles_hold_lines(&call->daemon->arrivals->troubles, clock_monotonic_ms()) ||
+           (copy->serial.size > 0 &&
+            failed(store_undone(call->daemon->store, &call->arena, &query, &undone))) ||
+           undone.last_ms != 0;
+}
+
 static struct status on_judged(struct read_job *job)
 {
     const struct judging *judging = (struct judging *)job;
@@ -154,6 +172,9 @@ static struct status on_judged(struct read_job *job)
     struct held_danger *kept = arena_alloc(arena, judging->count, sizeof *kept);
     for (size_t i = 0; i < judging->count; i++) {
         kept[i] = judging->judged[i];
+        kept[i].danger.is_unchecked |= kept[i].logged.record == NULL &&
+                                       !is_empty(&judging->copies[i]) &&
+                                       is_log_withheld(job->call, &judging->copies[i]);
         kept[i].logged.record = NULL;
         kept[i].logged.serial = arena_copy(arena, kept[i].logged.serial);
         kept[i].logged.sender = arena_copy(arena, kept[i].logged.sender);

@@ -6,7 +6,8 @@
  * all take it for the same message.
  *
  * A copy whose log is missing is possible malware if it is in the quarantine Virus, and otherwise has no danger. A copy
- * cannot be looked up while the archive does not answer, nor can spam at a management appliance without a recipient.
+ * cannot be looked up while the archive does not answer or a feed holds lines back, or after its records were undone. Nor
+ * can spam at a management appliance without a recipient.
  *
  * A release is judged when it is stored, and again just before it is sent, by whichever leader sends it.
  *

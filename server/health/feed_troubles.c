@@ -48,6 +48,18 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
     place->until_ms = rpc_feed_is_well(health) ? 0 : monotonic_ms + FEED_TROUBLES_LAST_MS;
 }
 
+bool feed_troubles_hold_lines(const struct feed_troubles *troubles, uint64_t monotonic_ms)
+{
+    for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
+        const struct feed_trouble *one = &troubles->items[i];
+        if (one->until_ms > monotonic_ms && (one->health.lacks_serial || one->stranger[0] != '\0' ||
+                                             one->zoneless_serial[0] != '\0')) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void list_waiting(const struct feed_trouble *one, struct problem_list *list)
 {
     if (one->stranger[0] != '\0') {

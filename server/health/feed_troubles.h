@@ -41,6 +41,9 @@ struct feed_troubles {
 void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_health *health,
                         uint64_t monotonic_ms);
 
+/* Whether lines wait at a feed for their serial number, their address or their time zone. */
+bool feed_troubles_hold_lines(const struct feed_troubles *troubles, uint64_t monotonic_ms);
+
 struct problem_list;
 
 /* `appliances`, of struct appliance_view, tell which logs have a second receiver. */

@@ -10,11 +10,12 @@ import types
 
 import pytest
 
+from testenv.appliance import Appliance
 from testenv.clock import Clock
 from testenv.cluster import Node, World
 from testenv.fake_node import FakeStore, socket_of
 from testenv.feed import Service, connect
-from testenv.log_lines import LINK, bare_lines, request, stamp
+from testenv.log_lines import LINK, SENDER, SUBJECT, bare_lines, request, stamp
 from testenv.wait import check, check_equal, wait_for
 
 GATEWAY, OTHER, RELAY = "127.0.0.2", "127.0.0.9", "127.0.0.3"
@@ -175,3 +176,16 @@ def test_the_status_says_how_to_end_the_wait(world: World, node: Node) -> None:
     found = wait_for("both messages", lambda: (
         rows := node.call("records.search", {"limit": 9}).get("records", []))[1:] and rows)
     check(at_s * 1000 in [row["record"]["start_ms"] for row in found], f"the times are wrong: {found}")
+
+
+def test_mail_whose_lines_wait_is_not_released(world: World, node: Node) -> None:
+    gateway, receiver = Appliance(world, "esa1", "ONE"), Receiver(world, node.socket)
+    gateway.add_rest(node)
+    receiver.restart(f"--serial=esa1=ONE@{GATEWAY}")
+    at_s = receiver.send(OTHER, "esa1", 2)
+    gateway.state(quarantined=[{"quarantine": "Policy", "mid": 2, "esa_mid": 2, "sender": SENDER, "subject": SUBJECT,
+                                "recipients": ["ann@corp.example"], "received": at_s}])
+    wait_for("the node knows that lines wait", lambda: "new address" in world.muster(node, "status")[1], 60)
+    said = node.muster("quarantine", "release", "Policy", "esa1", "2", "--reason", "Expected", "--yes", expect=3)
+    check("cannot look up the verdicts" in said, said)
+    check_equal("released", gateway.state()["released"], [])

@@ -206,6 +206,15 @@ def hijack(act: Callable[[Site, list[Mail]], None]) -> Callable[[Site, random.Ra
     return play
 
 
+def statements(site: Site, chance: random.Random, name: str) -> None:
+    """All that this partner has ever sent looks alike, and the newest is held."""
+    sender, step_s = f"billing@firm-{name}.example", chance.choice([1, 7, 30]) * DAY_S
+    mails = [Mail(sender, "Your statement", True, n == 0, f"https://portal.firm-{name}.example/", after_s=-n * step_s)
+             for n in range(chance.randint(5, 7))]
+    site.send(*mails)
+    contain_searches(site, mails)
+
+
 def fraud_without_link(site: Site, chance: random.Random, name: str) -> None:
     """Only its subject tells it from the partner's mail."""
     sender = f"kim@firm-{name}.example"
@@ -244,7 +253,8 @@ def late_verdicts(site: Site, chance: random.Random, name: str) -> None:
 
 
 INCIDENTS = {"stranger": stranger, "searches": hijack(contain_searches), "report": hijack(contain_report),
-             "verdict": hijack(judge), "fraud": fraud_without_link, "split": split_virus, "late": late_verdicts}
+             "verdict": hijack(judge), "fraud": fraud_without_link, "split": split_virus, "late": late_verdicts,
+             "statements": statements}
 
 
 @pytest.fixture(scope="module")
@@ -256,4 +266,17 @@ def site(module_world: World) -> Site:
 @pytest.mark.parametrize("kind", INCIDENTS)
 def test_incident(site: Site, kind: str, turn: str) -> None:
     INCIDENTS[kind](site, random.Random(f"{SEED} {kind} {turn}"), kind + turn)
+    site.check_harm()
+
+
+def test_deleted_records_are_no_evidence(world: World) -> None:
+    site, sender = Site(world), "kim@firm.example"
+    malware = Mail("x@bad.test", "Scan", False, True, file=digest(1))
+    site.send(malware, end="MID {mid} antivirus positive 'Troj/A'\n" + HELD)
+    site.node.muster("records", "undo", "--serial=MX1", "--stored-since=2h", "--live", "--yes")
+    release_all(site, [malware])
+    site.send(Mail(sender, "Order", True, after_s=-31 * DAY_S), Mail(sender, "Invoice", True, True))
+    site.node.muster("retention", "set", "mail", "30", "--yes")
+    wait_for("the order is deleted", lambda: "Order" not in site.node.muster("records", "search", f"from:{sender}"), 60)
+    site.run("case", "contain", f"from:{sender}")
     site.check_harm()
