@@ -97,7 +97,7 @@ void feed_clocks_note(struct feed_clocks *clocks, struct feed_clock *clock, uint
     const int64_t lead_ms = (int64_t)shown_ms - (int64_t)arrival_ms;
     const bool is_in_own_zone =
         clock->count == 0 && clock->lead_since_ms == 0 &&
-        nearest_quarter(lead_ms) == 1000 * time_zone_offset(NULL, (int64_t)shown_ms, NULL, 0);
+        llabs(lead_ms - 1000 * time_zone_offset(NULL, (int64_t)shown_ms, NULL, 0)) <= MINUTE_MS;
     const bool has_fallen = lead_ms < clock->lead_ms - QUARTER_MS / 2;
     const bool is_steady = follow_lead(clock, lead_ms, has_fallen);
     const int64_t offset_ms = nearest_quarter(clock->lead_ms);

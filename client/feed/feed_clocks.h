@@ -7,7 +7,7 @@
  *
  * Lines wait while their offset is in doubt, and then get the one that is found:
  *
- *   - Before the first offset. Only a first line that fits this host's own zone needs no second opinion.
+ *   - Before the first offset. Only a first line that fits this host's own zone within a minute is trusted.
  *   - When they lie in the future, as after the clocks go forward.
  *   - When the lead falls at once by whole quarters of an hour. Say that it falls from +2:00 to +1:00. If it stays
  *     there, the clocks have gone back. If it rises again, a relay was an hour late, and the lines keep +2:00.

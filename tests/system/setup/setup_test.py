@@ -312,7 +312,7 @@ def at_a_terminal(host: Host) -> None:
     host.run("systemctl start musterd")
     wait_for("it answers", lambda: host.attempt("muster status").returncode == 0)
     answers = {f"[{host.address}]: ": "", "[muster]: ": "lab",
-               "HOST=SERIAL [none]: ": "esa1=A, esa2=B", "[tcp:514]: ": "", "this host's [none]: ": "",
+               "HOST=SERIAL [none]: ": "esa1=A, esa2=B", "[tcp:514]: ": "", "measured [none]: ": "",
                "[8443]: ": "9443", "[90]: ": "", "[7]: ": "forever",
                "problems [none]: ": "", "FOLDER [none]: ": "", "[admin]: ": "",
                "12 characters: ": PASSWORD, "again: ": PASSWORD,
@@ -472,7 +472,7 @@ def test_a_wrong_answer_is_asked_for_again(world: World) -> None:
     host = Host(world, Network(world, ["a"]), "a", "mx1")
     answers = {f"[{host.address}]: ": ["192.0.2.1", ""], "[muster]: ": ["h q", "hq"],
                "SERIAL [none]: ": ["esa1", "esa1=A"], "[tcp:514]: ": ["514", "tcp:7670", "tcp:5140"],
-               "host's [none]: ": ["CET+", "esa9=UTC", "Asia/Tokyo"], "[8443]: ": ["443", "5140", ""],
+               "measured [none]: ": ["CET+", "esa9=UTC", "Asia/Tokyo"], "[8443]: ": ["443", "5140", ""],
                "[90]: ": ["0", ""], "[7]: ": ["week", ""], "problems [none]: ": ["a b", "ops@example.com"],
                "used [none]: ": ["relay:port", "relay:2525"], "FOLDER [none]: ": ["vault", "me@vault:/srv"],
                "[admin]: ": ["a b", ""], "12 characters: ": ["", "short", PASSWORD], "again: ": ["another"],
