@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "archive_month.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/opensearch.h"
@@ -146,12 +147,14 @@ static struct status move_settings(struct archive_link *link, const char *name, 
         return status;
     }
     json_t *own = ensure_object(template, "template");
+    json_t *settings = ensure_object(own, "settings");
     if (component == NULL) {
-        component = json_pack("{s:{s:{s:{s:s,s:s}}}}", "template", "settings", "index", "codec",
-                              "best_compression", "auto_expand_replicas", DEFAULT_REPLICAS);
+        component = json_object();
     }
-    json_t *settings = ensure_object(ensure_object(component, "template"), "settings");
-    if (json_object_update_recursive(settings, ensure_object(own, "settings")) != 0) {
+    /* What an administrator has put into the component beforehand stays. */
+    json_t *shared = ensure_object(component, "template");
+    if (json_object_update_recursive(settings, ensure_object(shared, "settings")) != 0 ||
+        json_object_set(shared, "settings", settings) != 0) {
         json_decref(component);
         return fail(STATUS_NO_MEMORY, "write the template");
     }
@@ -215,8 +218,10 @@ struct status archive_template_install(struct archive_link *link)
         return status;
     }
     if (template == NULL) {
-        template = json_pack("{s:[s+,s+],s:i}", "index_patterns", prefix, "-mail-*", prefix,
-                             "-web-*", "priority", 100);
+        template =
+            json_pack("{s:[s+,s+],s:i,s:{s:{s:{s:s,s:s}}}}", "index_patterns", prefix, "-mail-*",
+                      prefix, "-web-*", "priority", 100, "template", "settings", "index", "codec",
+                      "best_compression", "auto_expand_replicas", DEFAULT_REPLICAS);
     }
     status = update_template(link, template);
     json_decref(template);
@@ -242,7 +247,12 @@ static json_t *find_mapping(json_t *mappings, const char *field)
     }
 }
 
-/* Further sub-fields do no harm. Any other parameter that muster has not set may, as `ignore_above` does. */
+/* These change how a field is stored or ranked, but not what a search finds. */
+static const char *const harmless_parameters[] = {
+    "fields", "eager_global_ordinals", "skip_list", "meta", "store", "norms", "boost",
+};
+
+/* Any other parameter that muster has not set may hide documents, as `ignore_above` does. */
 static bool is_mapped_as(json_t *mappings, const json_t *own, const char *field, bool is_required)
 {
     json_t *mapping = find_mapping(mappings, field);
@@ -253,7 +263,9 @@ static bool is_mapped_as(json_t *mappings, const json_t *own, const char *field,
     json_t *value;
     json_object_foreach(mapping, parameter, value)
     {
-        if (strcmp(parameter, "fields") != 0 &&
+        if (!texts_have(harmless_parameters,
+                        sizeof harmless_parameters / sizeof harmless_parameters[0],
+                        slice_of(parameter)) &&
             !json_equal(value, json_object_get(json_object_get(own, field), parameter))) {
             return false;
         }
@@ -296,7 +308,11 @@ static struct status simulate_index(struct archive_link *link, const json_t *own
     struct status status =
         archive_link_call(link, &(struct archive_request){.method = "POST", .path = path}, &answer);
     json_t *mappings = json_object_get(json_object_get(answer, "template"), "mappings");
-    if (!failed(status) && find_difference(mappings, own, field)) {
+    /* The simulation has no replicas, so OpenSearch refuses it for valid settings such as wait_for_active_shards. The
+     * real index is then checked before any record leaves the cluster. */
+    if (status.code == STATUS_REFUSED) {
+        status = OK;
+    } else if (!failed(status) && find_difference(mappings, own, field)) {
         name_component(link, component);
         status = fail_as(STATUS_REFUSED, CODED_OPENSEARCH_OTHER_TEMPLATE(field, component));
     }

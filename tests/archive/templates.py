@@ -54,6 +54,21 @@ def check_upgrades(cluster: Cluster, archive: Archive) -> None:
                 {"number_of_shards": "2"})
 
 
+def check_own_component(cluster: Cluster, archive: Archive) -> None:
+    """The site has replaced muster's default by a component of its own, whose settings OpenSearch cannot simulate."""
+    own, path = installed(archive), f"/_index_template/{archive.prefix}"
+    site, component = f"{archive.prefix}.site", f"/_component_template/{archive.prefix}.settings"
+    ask(archive.port, "PUT", f"/_component_template/{site}",
+        {"template": {"settings": {"number_of_replicas": 2, "write.wait_for_active_shards": 2}}})
+    ask(archive.port, "PUT", path, {**own, "composed_of": [site], "version": own["version"] - 1})
+    ask(archive.port, "DELETE", component)
+    archive.enable(cluster.leader())
+    made = ask(archive.port, "GET", component)["component_templates"][0]["component_template"]["template"]
+    check_equal("what overrides the site's component", made.get("settings", {}), {})
+    ask(archive.port, "PUT", path, own)
+    ask(archive.port, "DELETE", f"/_component_template/{site}")
+
+
 def wait_error(archive: Archive, words: str) -> None:
     wait_for(f"the archive's status says {words!r}",
              lambda: words in str(archive.status()), 120, poll_s=0.1)
@@ -112,6 +127,7 @@ def play(world: World, ports: list[int]) -> None:
     archive.front.fault = note_search
     archive.enable(cluster.leader())
     check_upgrades(cluster, archive)
+    check_own_component(cluster, archive)
     check_other_template(cluster, archive)
     check(bool(searches) and all("preference=_primary" in path for path in searches), f"a replica may lag: {searches}")
     check_other_mapping(cluster, archive)
