@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <strings.h>
+#include <time.h>
 
 #include "base/clock.h"
 #include "catalogue/directory.h"
@@ -25,7 +26,9 @@
  * passwords has another time, and must not count: any stranger could cause it, and the attribute outlasts it. The values
  * are read, because a filter on an attribute that is unknown or unreadable would hide every user. */
 #define LOCKED_TIME "pwdAccountLockedTime"
-#define LOCKED_FOR_GOOD "000001010000Z"
+#define LOCKED_FOR_GOOD "00000101"       /* Seconds may follow the minutes. */
+#define LOCKED_AT_EPOCH "19700101000000" /* OpenLDAP reads both times as 0. */
+#define END_TIME "pwdEndTime"
 #define ACCOUNT_LOCK "nsAccountLock"
 
 #define GROUP_COUNT 4
@@ -106,7 +109,8 @@ static struct status search_users(struct directory_link *link, const struct dire
     char attribute[RPC_NAME_SIZE_MAX + 1];
     char locked_time[] = LOCKED_TIME;
     char account_lock[] = ACCOUNT_LOCK;
-    char *attributes[] = {attribute, locked_time, account_lock, NULL};
+    char end_time[] = END_TIME;
+    char *attributes[] = {attribute, locked_time, account_lock, end_time, NULL};
     (void)slice_to_text(place->attribute, attribute, sizeof attribute);
     const int code =
         print_user_filter(link, place, name, &filter)
@@ -183,12 +187,27 @@ static bool take_name(struct berval **values, struct directory_user *user)
     return is_usable_name(name) && slice_to_text(name, user->name, sizeof user->name);
 }
 
-static bool has_value(struct directory_link *link, LDAPMessage *entry, const char *attribute,
-                      const char *value)
+static bool has_value_that_begins(struct directory_link *link, LDAPMessage *entry,
+                                  const char *attribute, const char *value)
 {
     struct berval **values = link->ldap->get_values_len(link->handle, entry, attribute);
-    const bool has = values != NULL && values[0] != NULL && values[0]->bv_len == strlen(value) &&
+    const bool has = values != NULL && values[0] != NULL && values[0]->bv_len >= strlen(value) &&
                      strncasecmp(values[0]->bv_val, value, strlen(value)) == 0;
+    link->ldap->value_free_len(values);
+    return has;
+}
+
+/* The password policy's end of validity. Generalized times in UTC sort as text. */
+static bool has_ended(struct directory_link *link, LDAPMessage *entry)
+{
+    char now[sizeof "YYYYMMDDhhmm"];
+    struct tm parts;
+    const time_t now_s = (time_t)(clock_now_ms() / 1000);
+    (void)strftime(now, sizeof now, "%Y%m%d%H%M", gmtime_r(&now_s, &parts));
+    struct berval **values = link->ldap->get_values_len(link->handle, entry, END_TIME);
+    const bool has = values != NULL && values[0] != NULL && values[0]->bv_len >= strlen(now) &&
+                     values[0]->bv_val[values[0]->bv_len - 1] == 'Z' &&
+                     strncmp(values[0]->bv_val, now, strlen(now)) < 0;
     link->ldap->value_free_len(values);
     return has;
 }
@@ -206,8 +225,9 @@ static void take_entry(struct directory_link *link, const struct directory_place
         return;
     }
     LDAPMessage *entry = link->ldap->first_entry(link->handle, found);
-    if (has_value(link, entry, LOCKED_TIME, LOCKED_FOR_GOOD) ||
-        has_value(link, entry, ACCOUNT_LOCK, "true")) {
+    if (has_value_that_begins(link, entry, LOCKED_TIME, LOCKED_FOR_GOOD) ||
+        has_value_that_begins(link, entry, LOCKED_TIME, LOCKED_AT_EPOCH) ||
+        has_value_that_begins(link, entry, ACCOUNT_LOCK, "true") || has_ended(link, entry)) {
         user->reason = "the account is locked";
         return;
     }

@@ -29,14 +29,15 @@ static struct slice creator_of(const struct api_token_view *token)
 static void on_looked_up(struct directory_job *job)
 {
     struct directory_tokens *tokens = job->context;
-    const struct directory_user *former = NULL;
+    struct slice denied = slice_of("");
     for (size_t i = 0; i < job->user_count && !failed(job->status); i++) {
-        former = job->users[i].role != RPC_ROLE_ADMIN ? &job->users[i] : former;
+        denied = job->users[i].role != RPC_ROLE_ADMIN ? slice_of(job->users[i].name) : denied;
     }
-    if (former != NULL && tokens->is_confirming) {
-        (void)slice_to_text(slice_of(former->name), tokens->former, sizeof tokens->former);
+    if (slice_is(denied, tokens->suspect)) {
+        (void)slice_to_text(denied, tokens->former, sizeof tokens->former);
+        denied = slice_of("");
     }
-    tokens->is_confirming = former != NULL && !tokens->is_confirming;
+    (void)slice_to_text(denied, tokens->suspect, sizeof tokens->suspect);
     /* `muster status` reports a directory that fails. */
     chore_on_answer(&tokens->chore, OK);
 }
@@ -49,7 +50,7 @@ static struct status look_up(struct directory_tokens *tokens, struct codec_list 
     if (names.count == 0 || failed(store_directory(chore->daemon->store, &chore->arena, &view))) {
         return OK;
     }
-    const struct directory_question question = {.checks_place = tokens->is_confirming,
+    const struct directory_question question = {.checks_place = tokens->suspect[0] != '\0',
                                                 .names = names,
                                                 .end_at_ms = now_ms + LOOKUPS_MS,
                                                 .done = on_looked_up,

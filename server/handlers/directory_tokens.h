@@ -15,8 +15,8 @@
 
 struct directory_tokens {
     struct chore chore;
-    /* The last answer has denied a creator the role, and the next question is to confirm that. */
-    bool is_confirming;
+    /* The creator to whom the last answer has denied the role, for the next one to confirm; or empty. */
+    char suspect[RPC_NAME_SIZE_MAX + 1];
     /* The confirmed one, whose tokens are being revoked; or empty. */
     char former[RPC_NAME_SIZE_MAX + 1];
 };

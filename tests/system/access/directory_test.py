@@ -263,11 +263,13 @@ def test_a_locked_account_is_signed_out(node: Node, slapd: Slapd) -> None:
     config = pathlib.Path(slapd.config).read_text()
     restart(slapd, config.replace("database mdb", "moduleload /usr/lib/ldap/ppolicy\ndatabase mdb"))
     enable(node, slapd)
-    vic, otto = sign_in(node, "vic"), sign_in(node, "otto")
-    for name, time in (("vic", "20260101000000Z"), ("otto", "000001010000Z")):
-        slapd.tool("slapmodify", f"dn: cn={name},{BASE}\nchangetype: modify\nadd: pwdAccountLockedTime\n"
-                                 f"pwdAccountLockedTime: {time}\n")
-    wait_for("otto is signed out", lambda: role_of(node, otto) is None)
+    vic, *locked = (sign_in(node, name) for name in ("vic", "otto", "ada", "hana"))
+    for name, attribute, time in (
+            ("vic", "pwdAccountLockedTime", "20260101000000Z"), ("vic", "pwdEndTime", "29990101000000Z"),
+            ("otto", "pwdAccountLockedTime", "000001010000Z"), ("ada", "pwdAccountLockedTime", "00000101000000Z"),
+            ("hana", "pwdEndTime", "20200101000000Z")):
+        slapd.tool("slapmodify", f"dn: cn={name},{BASE}\nchangetype: modify\nadd: {attribute}\n{attribute}: {time}\n")
+    wait_for("they are signed out", lambda: [role_of(node, one) for one in locked] == [None] * 3)
     check_equal("after a lockout by wrong passwords", role_of(node, vic), "viewer")
     check("is locked" in node.muster("directory", "check", "otto", expect=3), "the check says why")
 
