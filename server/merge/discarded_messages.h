@@ -1,6 +1,7 @@
 /*
  * Later records of messages whose export was discarded. Each record tells of the whole message, so it must not be sent
- * either: Ann's mail of Monday is discarded on Tuesday and contained on Wednesday, and Cisco XDR gets nothing of it.
+ * either: Ann's mail of Monday is discarded on Tuesday and contained on Wednesday, and Cisco XDR gets nothing of it. The
+ * same holds for the copies that a gateway makes of it after a release.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

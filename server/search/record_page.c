@@ -20,6 +20,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
+#include "protocol/record_verdict.h"
 #include "protocol/sighting.h"
 
 /* What stands in an answer beside the rows. */
@@ -119,7 +120,8 @@ static const char *fate_name(const struct message_story *story)
     case RECORD_DEAD: return "dead";
     case RECORD_DISCARDED: return "discarded";
     case RECORD_ARCHIVED: return "archived";
-    case RECORD_SCREENED: return record_is_threat(&story->whole) ? "delivered" : "not_selected";
+    case RECORD_SCREENED:
+        return record_is_or_was_threat(&story->whole) ? "delivered" : "not_selected";
     }
     return "pending";
 }

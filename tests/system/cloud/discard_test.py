@@ -4,10 +4,11 @@ Without an export the queue is never full.
 SPDX-License-Identifier: Apache-2.0
 """
 import pathlib
+import time
 
 from testenv.cluster import Cluster, World
 from testenv.feed import Feed, write
-from testenv.log_lines import START_S, bare_lines, stamped
+from testenv.log_lines import DELIVERED, HELD, START_S, bare_lines, lines, stamped
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
@@ -102,6 +103,24 @@ def test_a_discarded_message_is_not_sent_when_it_changes(world: World) -> None:
     sent = cluster.cloud.json("/transcript")["transcript"]
     check_equal("in the cloud", ["Old secret" in sent, "Reused MID" in sent], [False, True])
     check_equal("its state", cluster.call("records.search", {"key": "mid", "value": "1"})["records"][0]["fate"],
+                "discarded")
+
+
+def test_nor_is_a_copy_of_a_discarded_message_sent(world: World) -> None:
+    cluster, began_s = Cluster(world, 1), int(time.time()) - 3600
+    cluster.form()
+    cluster.add_credentials()
+    node = cluster.leader()
+    Feed(node).mail("MX", lines(1, "ann", HELD, subject="Old secret"), began_s)
+    node.muster(*DISCARD, "--yes")
+    cluster.cloud.post("/transcript", {})
+    cluster.call("export.enable")
+    Feed(node).mail("MX", ["MID 1 released from all quarantines", "MID 1 antivirus positive 'Troj/A'",
+                           "MID 1 rewritten to MID 2 by antivirus", "Message finished MID 1 done",
+                           *DELIVERED.format(mid=2).splitlines(), "Message finished MID 2 done"], began_s + 600)
+    wait_for("nothing is pending", lambda: balance(cluster)[1] == 0, 60)
+    check("Old secret" not in cluster.cloud.json("/transcript")["transcript"], "the copy was sent")
+    check_equal("the copy's state", cluster.call("records.search", {"key": "mid", "value": "2"})["records"][0]["fate"],
                 "discarded")
 
 
