@@ -174,7 +174,7 @@ static struct file_statement read_statement(struct slice verdict)
                : (struct file_statement){0};
 }
 
-enum file_state record_file_state(const struct message_record *record, struct slice sha256)
+static struct file_statement find_newest(const struct message_record *record, struct slice sha256)
 {
     struct file_statement newest = {0};
     for (size_t i = 0; i < record->verdicts.count; i++) {
@@ -188,7 +188,31 @@ enum file_state record_file_state(const struct message_record *record, struct sl
             newest = one;
         }
     }
-    return newest.state;
+    return newest;
+}
+
+enum file_state record_file_state(const struct message_record *record, struct slice sha256)
+{
+    return find_newest(record, sha256).state;
+}
+
+struct slice record_file_state_time(const struct message_record *record, struct slice sha256)
+{
+    return find_newest(record, sha256).time;
+}
+
+bool record_has_withdrawal(const struct message_record *record)
+{
+    bool has = false;
+    for (size_t i = 0; !has && i < record->verdicts.count; i++) {
+        has = read_statement(record->verdicts.items[i]).state == FILE_STATE_CLEAN;
+    }
+    return has;
+}
+
+bool record_is_or_was_threat(const struct message_record *record)
+{
+    return record_is_threat(record) || record_has_withdrawal(record);
 }
 
 /* A full list may have lost a verdict that calls a file malicious again. */

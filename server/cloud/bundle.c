@@ -18,6 +18,7 @@
 #include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
 #include "https/reason.h"
+#include "protocol/record_verdict.h"
 #include "store/command.h"
 
 static const char request_head[] = "{\"source\":\"muster\",\"sightings\":[";
@@ -95,7 +96,7 @@ static struct status write_selected(struct bundle *bundle, const struct sighting
     *is_selected =
         !bundle->only_threats ||
         failed(codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record)) ||
-        record_is_threat(&record);
+        record_is_or_was_threat(&record);
     arena_release(&arena);
     return *is_selected ? sighting_write(key, &bundle->options, body, &bundle->text) : OK;
 }

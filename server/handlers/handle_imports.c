@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "catalogue/imports.h"
 #include "handlers.h"
+#include "merge/file_verdicts.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "retention/undo_choice.h"
@@ -229,6 +230,15 @@ static struct status choose(struct read_job *read)
     return failed(status) && status.code != STATUS_FULL ? status : leave_archive(undoing);
 }
 
+static struct status on_undone(struct call *call)
+{
+    const struct rpc_undone *figures = call->result;
+    if (figures->next == 0) {
+        file_verdicts_forget(call->daemon->file_verdicts);
+    }
+    return call_reply(call, figures);
+}
+
 static struct status on_chosen(struct read_job *read)
 {
     struct undoing *undoing = (struct undoing *)read;
@@ -255,7 +265,8 @@ static struct status on_chosen(struct read_job *read)
                                                     .serial = asked->serial,
                                                     .is_first = asked->after == 0,
                                                     .is_last = figures->next == 0}};
-    return call_change_reply(call, &command, figures);
+    call->result = figures;
+    return call_propose(call, &command, on_undone);
 }
 
 static void release_undoing(struct read_job *read)

@@ -209,15 +209,18 @@ static void add_state(struct file_step *step, struct file_withdrawal withdrawal,
     }
 }
 
-static bool has_clean_file(const struct message_record *message)
+/* The verdict that made the message clean is gone, as after an undo. The conviction is older, so it is repeated with
+ * that verdict's time, at which "malicious" wins. */
+static void revoke_withdrawal(struct file_step *step, const struct message_record *message,
+                              struct slice sha256, struct codec_list *due)
 {
-    bool has = false;
-    for (size_t i = 0; !has && i < message->verdicts.count; i++) {
-        const struct slice verdict = message->verdicts.items[i];
-        has = slice_begins(verdict, RECORD_VERDICT_LATEST) &&
-              slice_has(verdict, RECORD_VERDICT_CLEAN);
+    struct buffer text = {0};
+    buffer_print(&text, RECORD_VERDICT_LATEST "%.*sZ" RECORD_VERDICT_MALICIOUS "%.*s",
+                 SLICE_ARG(record_file_state_time(message, sha256)), SLICE_ARG(sha256));
+    if (due->count < MESSAGE_VERDICTS_MAX) {
+        ((struct slice *)due->items)[due->count++] = arena_copy(&step->arena, buffer_slice(&text));
     }
-    return has;
+    buffer_release(&text);
 }
 
 /*
@@ -231,7 +234,9 @@ static struct status add_states(const struct file_sweep *sweep, struct file_step
 {
     const enum file_state state = record_file_state(message, sweep->sha256);
     if (!file_withdrawal_holds(sweep->withdrawal)) {
-        if (state != FILE_STATE_MALICIOUS && has_clean_file(message)) {
+        if (state == FILE_STATE_CLEAN && sweep->withdrawal.withdrawn_ms == 0) {
+            revoke_withdrawal(step, message, sweep->sha256, due);
+        } else if (state != FILE_STATE_MALICIOUS && record_has_withdrawal(message)) {
             add_state(step, sweep->withdrawal, sweep->sha256, due);
         }
         return OK;

@@ -111,6 +111,8 @@ struct file_verdicts {
     uint64_t term;
     /* The cluster has RECORD_WITHDRAWAL_LEVEL. */
     bool may_withdraw;
+    /* See file_verdicts_forget(). */
+    bool is_outdated;
     uint64_t now_ms;
     struct file_table table;
     struct file_sweep sweep;
@@ -676,8 +678,9 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
     const bool may_withdraw =
         term != 0 && !failed(store_level(store, &level)) && level >= RECORD_WITHDRAWAL_LEVEL;
     /* Withdrawals that have waited for their feature level are loaded again. */
-    if (term != worker->term || may_withdraw != worker->may_withdraw) {
+    if (term != worker->term || may_withdraw != worker->may_withdraw || worker->is_outdated) {
         table_clear(table);
+        worker->is_outdated = false;
         worker->term = term;
         worker->may_withdraw = may_withdraw;
     }
@@ -700,6 +703,11 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
     if (worker->state == WORKER_IDLE) {
         end_step(worker, status);
     }
+}
+
+void file_verdicts_forget(struct file_verdicts *worker)
+{
+    worker->is_outdated = true;
 }
 
 void file_verdicts_reload(struct file_verdicts *worker)

@@ -76,6 +76,9 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
 /* Load all verdicts again, and so have the archive searched again. */
 void file_verdicts_reload(struct file_verdicts *worker);
 
+/* Begin anew, as a new leader does, because verdict records may have been undone. */
+void file_verdicts_forget(struct file_verdicts *worker);
+
 /* Whether all verdicts are loaded and all files swept. */
 bool file_verdicts_are_idle(const struct file_verdicts *worker);
 

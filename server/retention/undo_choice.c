@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "merge/message_story.h"
+#include "protocol/record_verdict.h"
 #include "store/retention_view.h"
 
 /* Records of one step, after which it takes no further message: a few ms of apply. */
@@ -153,6 +154,19 @@ static void list_message(struct undo_choice *choice, struct codec_list revisions
     buffer_append(&choice->messages, &revisions, sizeof revisions);
 }
 
+static bool was_sent(const struct record_view *view)
+{
+    struct arena arena = {0};
+    struct message_record record;
+    const bool is_sent =
+        view->fate == RECORD_DELIVERED ||
+        (view->fate == RECORD_SCREENED &&
+         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record)) &&
+         record_is_or_was_threat(&record));
+    arena_release(&arena);
+    return is_sent;
+}
+
 static void take_message(struct undo_choice *choice, const struct record_view *origin,
                          struct codec_list revisions)
 {
@@ -173,7 +187,7 @@ static void take_message(struct undo_choice *choice, const struct record_view *o
     figures->records += revisions.count;
     for (size_t i = 0; i < revisions.count; i++) {
         figures->added += !is_selected(choice, &views[i]);
-        figures->exported += views[i].fate == RECORD_DELIVERED || views[i].fate == RECORD_SCREENED;
+        figures->exported += was_sent(&views[i]);
         choice->last_sequence = MAX(choice->last_sequence, views[i].sequence);
     }
     if (!choice->asked.trial) {

@@ -37,6 +37,15 @@ enum file_state { FILE_STATE_NONE, FILE_STATE_CLEAN, FILE_STATE_MALICIOUS };
 /* What the newest such verdict on this file says. */
 enum file_state record_file_state(const struct message_record *record, struct slice sha256);
 
+/* When that verdict was logged, as its text has it. Empty if there is none. */
+struct slice record_file_state_time(const struct message_record *record, struct slice sha256);
+
+/* Whether such a verdict calls one of its files clean, or once did. */
+bool record_has_withdrawal(const struct message_record *record);
+
+/* What an export of threats sends. Cisco XDR must also learn that a message is no longer one. */
+bool record_is_or_was_threat(const struct message_record *record);
+
 /* The record_verdict_class() of the verdict at this index; NULL also if it is withdrawn. */
 const char *record_finding(const struct message_record *record, size_t index);
 

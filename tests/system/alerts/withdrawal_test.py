@@ -5,7 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import time
 
-from testenv.cluster import Node
+from testenv.cluster import Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, digest, lines, scan_lines, verdict_line
 from testenv.wait import wait_for
@@ -48,3 +48,27 @@ def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
     assert notes() == []
     feed.mail("MX", verdict_line(WORM, began_s + 300, "UNKNOWN"), began_s + 300)
     wait_for("the open alert has a note", lambda: notes() == ["alert_verdict_withdrawn"])
+
+
+def test_cisco_xdr_learns_of_a_withdrawal_and_an_undo_takes_it_back(world: World) -> None:
+    cluster, began_s = Cluster(world, 1), int(time.time()) - 3600
+    cluster.form()
+    cluster.add_credentials()
+    node = cluster.leader()
+
+    def threats() -> list[int]:
+        found = node.call("records.search", {"key": "query", "value": "class:mail class:threat"})
+        return sorted(row["record"]["mid"] for row in found.get("records", []))
+
+    node.muster("export", "enable", "--yes")
+    cluster.cloud.post("/transcript", {})
+    Feed(node).mail("MX", lines(1, "ann", scan_lines(WORM) + DELIVERED) + verdict_line(WORM, began_s), began_s)
+    wait_for("the verdict", lambda: threats() == [1])
+    Feed(node).mail("LAB", verdict_line(WORM, began_s + 60, "CLEAN"), began_s + 60)
+    wait_for("Cisco XDR has the withdrawal",
+             lambda: "clean, for the file" in cluster.cloud.json("/transcript")["transcript"], 60)
+    assert threats() == []
+    assert "already exported" not in "".join(world.muster(
+        node, "records", "undo", "--serial=LAB", "--stored-since=2h", "--live", "--yes")[1:])
+    Feed(node).mail("MX", lines(2, "bob", scan_lines(WORM) + DELIVERED), began_s + 120)
+    wait_for("the conviction holds again", lambda: threats() == [1, 2])
