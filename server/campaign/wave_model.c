@@ -57,13 +57,15 @@ struct study {
 };
 
 /* A search for a bank finds twelve alike statements, and nothing before the first. But mail that has reached people for
- * months without being flagged is no campaign, so the first eleven are the past of the twelfth. */
+ * months without being flagged is no campaign, so the first eleven are the past of the twelfth. A bulletin that warned
+ * of a link last week is no such past. */
 static uint64_t find_recent(const struct wave_reading *reading)
 {
     const uint64_t recent_ms = number_minus(reading->wave.last_ms, RECENT_MS);
     for (size_t i = 0; i < reading->member_count; i++) {
         const struct wave_member *member = &reading->members[i];
-        if (member->message.at_ms < recent_ms && member->is_delivered && !member->is_threat) {
+        if (member->message.at_ms < recent_ms && member->is_delivered && !member->is_threat &&
+            !member->is_indirect) {
             return recent_ms;
         }
     }
