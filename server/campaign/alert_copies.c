@@ -5,6 +5,7 @@
  */
 #include "alert_copies.h"
 
+#include "base/number.h"
 #include "store/mailbox.h"
 #include "triage_identify.h"
 #include "wave_author.h"
@@ -56,10 +57,11 @@ const bool *alert_copies_find(struct report *report, const struct alert_view *al
     struct wave_member *members = arena_alloc(&report->arena, count + 1, sizeof *members);
     struct wave_reading reading = {
         .wave.first_ms = alert->finding.first_ms, .members = members, .member_count = count + 1};
+    /* The triage's period begins before its first message. */
     struct wave_model model = {.member = &members[count],
                                .is_reported = true,
                                .observables = list_used(report, alert->finding.search),
-                               .since_ms = alert->finding.first_ms};
+                               .since_ms = number_minus(alert->finding.first_ms, AFFECTED_LEAD_MS)};
     struct rpc_triage_member author = {0};
     if (!find_reported(report, alert->number, &members[count], &author)) {
         return NULL;

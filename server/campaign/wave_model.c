@@ -238,19 +238,24 @@ static struct slice find_stem(const struct study *study, struct slice link)
     return size > 0 && slice_equal(record_url_host(stem), host) ? stem : link;
 }
 
-/* Whether the link is on a new host. After a triage, the analyst must have used that host. */
+/* Whether the link is on a new host. After a triage, the analyst must have used that host. An advisory may have quoted it
+ * a few hours before the first copy came, which is no reason to take each personal link for another campaign. */
 static bool study_host(struct study *study, struct slice link)
 {
     struct wave_model *model = study->model;
     const struct search_choice host = affected_host_choice(record_url_host(link));
     const bool is_named = wave_past_is_named(
         model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain", host.text);
-    const bool is_new = (is_named || model->is_of_search) && !affected_link_is_carrier(link) &&
-                        wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
-    if (is_named && is_new) {
-        model->named_familiarity = FAMILIARITY_NEW;
+    if (!(is_named || model->is_of_search) || affected_link_is_carrier(link)) {
+        return false;
     }
-    return is_new;
+    if (is_named && wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW) {
+        model->named_familiarity = FAMILIARITY_NEW;
+        return true;
+    }
+    return model->is_of_search &&
+           wave_past_probe(study->report, host, number_minus(model->since_ms, AFFECTED_LEAD_MS)) ==
+               FAMILIARITY_NEW;
 }
 
 static void study_links(struct study *study)

@@ -28,6 +28,7 @@ from testenv.wait import check, check_equal, wait_for
 
 ACT = ("--reason", "Checked", "--yes")
 CERT, SINCE = "alerts@cert.example", ("--since", "6d")
+HARD = "hard"  # In this turn, the links are personal, and the advisory comes before the phishing.
 INCOMING = "MID {mid} matched all recipients for per-recipient policy DEFAULT in the inbound table\n"
 
 
@@ -126,14 +127,15 @@ class Site:
 
 def invent_phishing(chance: random.Random, name: str, sender: str) -> list[Mail]:
     """The first copy is delivered, so that somebody can report it."""
-    is_personal = chance.random() < 0.5
+    is_personal = name.endswith(HARD) or chance.random() < 0.5
     return [Mail(sender, f"New bank details {name}", False, is_held=n > 0 and chance.random() < 0.5, after_s=600 + n,
                  link=f"https://bait-{name}.test/pay" + (f"?u={n}" if is_personal else ""))
             for n in range(chance.randint(2, 4))]
 
 
 def invent_advisory(chance: random.Random, name: str, phishing: Mail) -> list[Mail]:
-    sender, after_s = chance.choice([CERT, f"soc@firm-new-{name}.example"]), chance.choice([300, 900])
+    sender = chance.choice([CERT, f"soc@firm-new-{name}.example"])
+    after_s = 300 if name.endswith(HARD) else chance.choice([300, 900])
     return [Mail(sender, f"Advisory {name}", True, is_held, phishing.link, after_s=after_s)
             for is_held in (True, False)]
 
@@ -262,7 +264,7 @@ def site(module_world: World) -> Site:
     return Site(module_world)
 
 
-@pytest.mark.parametrize("turn", "ab")
+@pytest.mark.parametrize("turn", [HARD, "drawn"])
 @pytest.mark.parametrize("kind", INCIDENTS)
 def test_incident(site: Site, kind: str, turn: str) -> None:
     INCIDENTS[kind](site, random.Random(f"{SEED} {kind} {turn}"), kind + turn)
