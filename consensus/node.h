@@ -183,7 +183,7 @@ struct consensus {
     size_t log_size;           /* Plain bytes applied since the last snapshot. */
     raft_index restore_index;  /* The index of the snapshot that libraft is about to restore. */
     uint64_t snapshot_not_before_ms;
-    /* From then on a snapshot is due by age. The log is scrubbed once that of `scrub_index` is stored; 0: none waits. */
+    /* When the next cut by age begins, and the entry whose snapshot the present one waits for, or 0. */
     uint64_t scrub_at_ms;
     raft_index scrub_index;
 

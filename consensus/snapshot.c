@@ -49,30 +49,41 @@ static void note_time(struct consensus *node, uint64_t for_us)
     }
 }
 
-/* Without room for a new segment, the next day tries again. */
-static void scrub_once_stored(struct consensus *node)
+/*
+ * The cut by age scrubs twice. A follower at entry 30 may have received 31 already, and a segment goes only when a
+ * snapshot covers all of it. So the first scrub ends the segment, and the second follows the snapshot of its last entry.
+ * Without room for a new segment, the next day tries again.
+ */
+static void scrub_turn(struct consensus *node, uint64_t now_ms)
 {
-    struct wal_stats stats;
-    wal_stats(node->wal, &stats);
-    if (stats.snapshot_index >= node->scrub_index) {
-        const struct status status = wal_scrub(node->wal);
-        (void)status;
-        node->scrub_index = 0;
+    if (node->scrub_at_ms == 0) {
+        node->scrub_at_ms = now_ms + SCRUB_FIRST_MS;
     }
+    if (node->scrub_index != 0) {
+        struct wal_stats stats;
+        wal_stats(node->wal, &stats);
+        if (stats.snapshot_index < node->scrub_index) {
+            return;
+        }
+        node->scrub_index = 0;
+    } else if (now_ms >= node->scrub_at_ms) {
+        node->scrub_at_ms = now_ms + SCRUB_EVERY_MS;
+        node->scrub_index = raft_last_index(&node->raft);
+    } else {
+        return;
+    }
+    const struct status status = wal_scrub(node->wal);
+    (void)status;
 }
 
 void snapshot_turn(struct consensus *node)
 {
     const uint64_t now_ms = node_now_ms(node);
-    if (node->scrub_at_ms == 0) {
-        node->scrub_at_ms = now_ms + SCRUB_FIRST_MS;
-    }
-    if (node->scrub_index != 0) {
-        scrub_once_stored(node);
-    }
-    bool due =
-        (node->log_size >= node->options.snapshot_after_size || now_ms >= node->scrub_at_ms) &&
-        now_ms >= node->snapshot_not_before_ms;
+    scrub_turn(node, now_ms);
+    const bool is_old =
+        node->scrub_index != 0 && raft_last_applied(&node->raft) >= node->scrub_index;
+    bool due = (node->log_size >= node->options.snapshot_after_size || is_old) &&
+               now_ms >= node->snapshot_not_before_ms;
     due = !catch_up_holds_log(node, due) && due;
     raft_set_snapshot_threshold(&node->raft, due ? THRESHOLD_NOW : THRESHOLD_NEVER);
 }
@@ -136,10 +147,6 @@ int snapshot_take(struct raft_fsm *fsm, struct raft_buffer *buffers[], unsigned 
     catch_up_before_cut(node);
     raft_set_snapshot_trailing(&node->raft, snapshot_trailing_count(node));
     node->log_size = 0;
-    if (node_now_ms(node) >= node->scrub_at_ms) {
-        node->scrub_at_ms = node_now_ms(node) + SCRUB_EVERY_MS;
-        node->scrub_index = raft_last_applied(&node->raft);
-    }
     node->snapshots_taken++;
     note_time(node, for_us);
     snapshot_turn(node);
