@@ -1016,6 +1016,27 @@ static void on_left(void *context, bool has_left)
     }
 }
 
+static void release_feed(struct feed *feed)
+{
+    feed_link_close(&feed->link);
+    feed_batch_release(&feed->batch);
+    for (size_t i = 0; i < feed->sent_count; i++) {
+        feed_batch_release(&feed->sent[i]);
+    }
+    feed_batch_release(&feed->parts);
+    buffer_release(&feed->text);
+    feed_stdin_close(&feed->pipe);
+    input_destroy(feed->input);
+    feed_unnamed_close(&feed->unnamed);
+    feed_admission_close(feed->admission);
+    buffer_release(&feed->context);
+    log_follow_close(feed->follow);
+    feed_options_release(&feed->options);
+    if (feed->watch >= 0) {
+        close(feed->watch);
+    }
+}
+
 int main(int argc, char **argv)
 {
     struct feed feed = {
@@ -1060,22 +1081,6 @@ int main(int argc, char **argv)
     if (failed(status)) {
         (void)fprintf(stderr, "muster-feed: %s\n", status.message);
     }
-    feed_link_close(&feed.link);
-    feed_batch_release(&feed.batch);
-    for (size_t i = 0; i < feed.sent_count; i++) {
-        feed_batch_release(&feed.sent[i]);
-    }
-    feed_batch_release(&feed.parts);
-    buffer_release(&feed.text);
-    feed_stdin_close(&feed.pipe);
-    input_destroy(feed.input);
-    feed_unnamed_close(&feed.unnamed);
-    feed_admission_close(feed.admission);
-    buffer_release(&feed.context);
-    log_follow_close(feed.follow);
-    feed_options_release(&feed.options);
-    if (feed.watch >= 0) {
-        close(feed.watch);
-    }
+    release_feed(&feed);
     return exit_code(&feed, status);
 }

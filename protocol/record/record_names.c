@@ -187,9 +187,7 @@ size_t record_names(const struct message_record *record, enum record_name_kind k
     case RECORD_NAME_THREAT:
         add(&names, kind, record->request.threat);
         for (size_t i = 0; i < record->verdicts.count; i++) {
-            if (record_finding(record, i) != NULL) {
-                read_threats(&names, verdicts[i]);
-            }
+            read_threats(&names, record_finding(record, i) != NULL ? verdicts[i] : slice_of(""));
         }
         break;
     case RECORD_NAME_POLICY: add(&names, kind, record->policy); break;

@@ -285,12 +285,12 @@ static void say_differences(const struct table *table, const struct group *group
     } else if (entry->differences == 0) {
         say(table, row, table->model->is_reported ? CODED_GROUP_REPORTED() : CODED_GROUP_FIRST());
     }
-    if (entry->differences == 0 && !entry->is_left && !row->ticked) {
+    if (entry->is_left) {
+        add_phrase(row, entry->member->left);
+    } else if (entry->differences == 0 && !row->ticked) {
+        add_phrase(row, table->objection);
         row->ticked_for_release = table->may_release;
         row->needs_choice = coded_is(&table->objection, CODE_GROUP_SEVERAL);
-    }
-    if (entry->is_left || (entry->differences == 0 && !row->ticked)) {
-        add_phrase(row, entry->is_left ? entry->member->left : table->objection);
     }
     if (entry->is_indirect) {
         say(table, row, CODED_GROUP_INDIRECT());

@@ -79,9 +79,8 @@ static struct status mark_by_original(struct store *store, struct arena *arena,
     for (size_t i = 0; i < stories.count; first += all[i++].revision_count) {
         if (message_is_copy_of(made, &all[i].whole)) {
             *copy = &all[i].whole;
-            if (has_discarded(first, all[i].revision_count)) {
-                view->fate = RECORD_DISCARDED;
-            }
+            view->fate =
+                has_discarded(first, all[i].revision_count) ? RECORD_DISCARDED : view->fate;
         }
     }
     return OK;

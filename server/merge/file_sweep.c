@@ -223,12 +223,27 @@ static void revoke_withdrawal(struct file_step *step, const struct message_recor
     buffer_release(&text);
 }
 
-/*
- * Add the verdicts that withdraw the file's, or that make it hold again.
- *
- * A late verdict does not name its file. So if a message has the files A and B, and only A is clean again, the same part
- * must say that B is malicious.
- */
+/* A late verdict does not name its file. So if a message has the files A and B, and only A is clean again, the same part
+ * must say that B is malicious. */
+static struct status add_other_files(const struct file_sweep *sweep, struct file_step *step,
+                                     const struct message_record *message, struct codec_list *due)
+{
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < message->observables.count; i++) {
+        const struct record_observable *other = &message->observables.items[i];
+        struct file_withdrawal standing = {0};
+        if (slice_is(other->type, "sha256") && !slice_equal(other->value, sweep->sha256)) {
+            status = file_find_malicious(step->store, other->value, true, &standing.malicious_ms);
+            step->read_size += FILE_QUERY_SIZE;
+        }
+        if (standing.malicious_ms != 0) {
+            add_state(step, standing, other->value, due);
+        }
+    }
+    return status;
+}
+
+/* Add the verdicts that withdraw the file's, or that make it hold again. */
 static struct status add_states(const struct file_sweep *sweep, struct file_step *step,
                                 const struct message_record *message, struct codec_list *due)
 {
@@ -248,19 +263,7 @@ static struct status add_states(const struct file_sweep *sweep, struct file_step
         return OK;
     }
     add_state(step, sweep->withdrawal, sweep->sha256, due);
-    struct status status = OK;
-    for (size_t i = 0; !failed(status) && i < message->observables.count; i++) {
-        const struct record_observable *other = &message->observables.items[i];
-        struct file_withdrawal standing = {0};
-        if (slice_is(other->type, "sha256") && !slice_equal(other->value, sweep->sha256)) {
-            status = file_find_malicious(step->store, other->value, true, &standing.malicious_ms);
-            step->read_size += FILE_QUERY_SIZE;
-        }
-        if (standing.malicious_ms != 0) {
-            add_state(step, standing, other->value, due);
-        }
-    }
-    return status;
+    return add_other_files(sweep, step, message, due);
 }
 
 static bool lacks_verdict(struct codec_list due, const struct message_record *record)

@@ -409,7 +409,7 @@ static void pause_export(struct outlook *outlook, bool paused)
 static void switch_selection(struct outlook *outlook)
 {
     const struct command all = {.type = COMMAND_EXPORT_CONSENT,
-                                .body.export_consent = {CONSENT_GIVEN}};
+                                .body.export_consent = {.consent = CONSENT_GIVEN}};
     const struct command threats = {.type = COMMAND_EXPORT_SELECT, .body.export_select = {true}};
     do_command(outlook, outlook->export.only_threats ? &all : &threats, "");
 }

@@ -648,7 +648,7 @@ static void test_export_and_records_max(void **state)
         check_row(rows[i].name);
         begin((struct config){.records_max = 100, .outbox_max = rows[i].outbox_max});
         if (rows[i].consent != CONSENT_UNSAID) {
-            APPLY(EXPORT_CONSENT, .export_consent = {rows[i].consent});
+            APPLY(EXPORT_CONSENT, .export_consent = {.consent = rows[i].consent});
         }
         add_mail(3000, START_MS);
         advance.body.export_advance.rejects = (struct codec_list){&reject, reject.sequence != 0};
@@ -801,7 +801,7 @@ static void test_unexported_import_displaces_nothing(void **state)
 {
     (void)state;
     begin((struct config){.records_max = 1000});
-    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     add_mail(900, START_MS);
     apply(advance_command(0, 900));
     add_mail(600, START_MS - HOUR_MS);
@@ -821,7 +821,7 @@ static void lower_records_max(void)
 
 static void disable_export(void)
 {
-    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_REFUSED});
+    APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_REFUSED});
 }
 
 static void discard_pending(void)
@@ -864,7 +864,7 @@ static void test_fallen_limit_waits(void **state)
         check_row(rows[i].name);
         begin(
             (struct config){.records_max = rows[i].records_max, .outbox_max = rows[i].outbox_max});
-        APPLY(EXPORT_CONSENT, .export_consent = {rows[i].consent});
+        APPLY(EXPORT_CONSENT, .export_consent = {.consent = rows[i].consent});
         add((struct arrival){RECORD_MESSAGE, 5000, START_MS - 500 * DAY_MS, HOUR_MS});
         keep_up();
         rows[i].fall();
@@ -890,7 +890,7 @@ static void test_dead_letter_admits_no_import(void **state)
     struct command advance = advance_command(0, 1301);
     (void)state;
     begin((struct config){.records_max = 1024});
-    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     add_mail(1, START_MS - 300 * DAY_MS);
     add_mail(1300, START_MS - DAY_MS);
     advance.body.export_advance.rejects = (struct codec_list){&reject, 1};
@@ -964,7 +964,7 @@ static void test_store_never_fills(void **state)
     uint64_t held = 0;
     (void)state;
     begin((struct config){0});
-    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     resize(4);
     while (held == 0 || last_number < 2 * held) {
         struct store_size size;
@@ -986,7 +986,7 @@ static void test_feeds_wait_for_export(void **state)
 {
     (void)state;
     begin((struct config){.outbox_max = 100000000});
-    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     resize(4);
     while (submit(RECORD_MESSAGE)) {
         CHECK(last_number < 1000000);

@@ -144,7 +144,8 @@ static void set_days(enum retention_class retention_class, uint64_t days)
 
 static void set_exported(bool is_exported)
 {
-    APPLY(EXPORT_CONSENT, .export_consent = {is_exported ? CONSENT_GIVEN : CONSENT_REFUSED});
+    APPLY(EXPORT_CONSENT,
+          .export_consent = {.consent = is_exported ? CONSENT_GIVEN : CONSENT_REFUSED});
     world.is_exported = is_exported;
 }
 

@@ -284,8 +284,8 @@ static void test_level_9_revokes_the_tokens_of_removed_users(void **state)
         COMMAND(API_TOKEN_CREATE, .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
     (void)state;
     open_at_level(&fixture, 8);
-    apply(&fixture,
-          (struct command)COMMAND(OPERATOR_PUT, .operator_put = {TEXT("eve"), ROLE_ADMIN, HASH}));
+    apply(&fixture, (struct command)COMMAND(
+                        OPERATOR_PUT, .operator_put = {TEXT("eve"), ROLE_ADMIN, HASH, 0, false}));
     create.stamp.actor = slice_of("operator eve");
     apply(&fixture, create);
     apply(&fixture, (struct command)COMMAND(OPERATOR_REMOVE, .operator_remove = {TEXT("eve")}));

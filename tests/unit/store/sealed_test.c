@@ -524,10 +524,10 @@ static void live_records(struct life *life)
     STEP(life, RECORDS_COMPRESS,
          .records_compress = {{&(struct compressed_block){slice_of("no frame")}, 1}});
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
-    STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    STEP(life, EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     STEP(life, EXPORT_SELECT, .export_select = {true});
     STEP(life, CLOUD_PROBE, .cloud_probe = {slice_of("check")});
-    STEP(life, EXPORT_OMIT, .export_omit = {EXPORT_OMITTED_MAX});
+    STEP(life, EXPORT_OMIT, .export_omit = {.omitted = EXPORT_OMITTED_MAX});
     STEP(life, PENDING_DISCARD, .pending_discard = {4});
     STEP(life, OUTBOX_LIMIT, .outbox_limit = {100000});
     STEP(life, PENDING_TRIM, .pending_trim = {.sequence = 3});
