@@ -142,8 +142,9 @@ def check_triage(node: Node, is_known: bool) -> None:
 
 
 def check_blocks(node: Node, is_known: bool) -> None:
-    search = {"key": "query", "value": f"sender:{PARTNER} or sender:{STRANGER}", "since_ms": NOW_MS}
-    blocks = node.call("case.plan", {"search": search}, 60)["blocks"]
+    """Each search finds one group, so only the sender's past decides."""
+    blocks = [block for value in (f"sender:{PARTNER} subject:Minutes", f"sender:{STRANGER}") for block in node.call(
+        "case.plan", {"search": {"key": "query", "value": value, "since_ms": NOW_MS}}, 60)["blocks"]]
     check_equal("preselected", {one["value"]: bool(one.get("suggested")) for one in blocks if one["type"] == "email"},
                 {PARTNER: False, STRANGER: is_known})
 
