@@ -183,7 +183,7 @@ test('contain: malware is not released, and the case learns what was left', asyn
     );
     const dialog = await openPlan(page);
     await dialog.getByLabel('Release 1 held copy').check();
-    await dialog.getByText('1 copy: it has a malware verdict or an unclear one').waitFor();
+    await dialog.getByText('1 copy: it may be dangerous, so it can only be released by itself').waitFor();
     assert.match(await dialog.innerText(), /Verdict: virus\s+Held in: Policy · Virus\s+A tick releases/);
     await confirm(page);
     await dialog.getByText(/^1 of 1 action/).waitFor();

@@ -188,7 +188,8 @@ test('with a slow cloud the pivot menu opens at once, and a module that failed i
 });
 
 test('a page at rest has asked for the verdicts of what has just come into sight', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports', height: 200 }, async page => {
+  const at = 'reports/senders?from=2026-12-11T00:00Z&until=2026-12-18T08:00Z';
+  await stage.visit({ who: 'analyst', at, height: 200 }, async page => {
     assert.deepEqual(stage.calls('pivot.verdicts'), []);
     const wasAtRest = await page.evaluate(`scrollTo(0, document.body.scrollHeight), (${isAtRest})()`);
     assert.equal(wasAtRest, false);

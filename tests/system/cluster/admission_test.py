@@ -363,6 +363,7 @@ class Admission:
             problem for problem in self.cluster.nodes[0].status(stale=False).get("problems", [])
             if "30 records from before d joined" in problem["what"]], 30, PASSING)
         self.leave(self.d)
+        self.d.muster("cluster", "init", "alone")
         self.own_records(self.d, "OWN-D", 5, 101)
         self.join(self.d, self.token())
         self.settle(self.d)
