@@ -229,7 +229,8 @@ def check_own_domains(site: Installation) -> None:
     site.run("muster", "domain", "set", "Bücher.example")
     listed = {one["domain"]: one["set"] for one in site.node.call("domain.list")["domains"]}
     check(listed == {"xn--bcher-kva.example": True, **dict.fromkeys(DOMAINS, False)}, f"own domains: {listed}")
-    for value, is_own in ((f"www.{DOMAINS[0]}", True), ("bücher.example", True), (f"not{DOMAINS[0]}", False)):
+    for value, is_own in ((f"www.{DOMAINS[0]}", True), ("bücher.example", True), (f"not{DOMAINS[0]}", False),
+                          ("müller.example", False)):
         action = json.loads(site.run("muster", "pivot", "menu", value, "--yes", "-o", "json"))["actions"][0]["action"]
         for is_repeated in (False, True):
             site.node.muster("pivot", "act", value, action, "--yes", "--reason", "a test", expect=3 if is_own else 0)
@@ -239,11 +240,11 @@ def check_own_domains(site: Installation) -> None:
 
 
 def check_case(site: Installation) -> None:
-    """After check_own_domains(), which has acted twice on each of three domains."""
-    observables = [{"type": "domain", "value": "bücher.example"}]
+    """After check_own_domains(), which has acted twice on each domain that is not the site's own."""
+    observables = [{"type": "domain", "value": "müller.example"}]
     case = site.node.call("case.new", {"observables": observables})["case"]["id"]
     acted = [one["value"] for one in site.node.call("pivot.history", {"case": case})["actions"]]
-    check(acted == ["xn--bcher-kva.example"] * 2, f"the actions of the case: {acted}")
+    check(acted == ["xn--mller-kva.example"] * 2, f"the actions of the case: {acted}")
     for words, owner, is_closed in ((("assign", case, "anna"), "anna", False), (("close", case), "anna", True),
                                     (("close", case), "anna", True), (("assign", case), "", True),
                                     (("reopen", case), "", False)):

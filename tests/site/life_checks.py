@@ -258,7 +258,7 @@ class Checker:
 
     def check_rows(self, view: View) -> Iterator[str]:
         """Each item is whole and in its latest state, unless a late verdict is still on its way."""
-        self.truth.shows_stopped = view.node.call("node.version")["version"] == VERSION
+        self.truth.shows_stopped = view.node.call("node.version")["version"] in ("0.8.0", VERSION)
         self.truth.counts_stopped = self.site.cluster.call("cluster.status")["level"] >= STOPPED_LEVEL
         for item in self.truth.ids.keys() - view.rows.keys():
             self.truth.remove(item)

@@ -62,15 +62,16 @@ def test_shares(comparison: Comparison, search: str, base: str, matching: str) -
     true = list(map(tuple, comparison.truth.execute(f"""
         SELECT value, sum({matching}) AS messages, count(*)
         FROM records JOIN (SELECT record, value FROM facts WHERE kind = 'sender_domain') ON record = id
-        WHERE {MAIL} AND {base} GROUP BY value HAVING messages > 0 ORDER BY messages DESC, value LIMIT 10""")))
+        WHERE {MAIL} AND {base} GROUP BY value HAVING messages > 0 ORDER BY messages DESC, value LIMIT 100""")))
     check(true, "the site has such mail")
     words = ("muster", "report", "top", "sender_domain", search, "--since=60d")
     top = json.loads(site.run(*words, "-o", "json"))
     params = {"kind": "sender_domain", "from": top["from"], "until": top["until"],
               "search": {"key": "query", "value": search}}
     download = site.page.ask("GET", "/api/v1/file/report/top.csv?params=" + urllib.parse.quote(json.dumps(params)))[2]
-    for rows in (top["values"], csv_cells(site.run(*words, "-o", "csv")), csv_cells(download.partition('"NOTE')[0])):
-        check_equal(search, [(row["value"], int(row["messages"]), int(row["total"])) for row in rows], true)
+    for rows, count in ((top["values"], 10), (csv_cells(site.run(*words, "-o", "csv")), 100),
+                        (csv_cells(download.partition('"NOTE')[0]), 100)):
+        check_equal(search, [(row["value"], int(row["messages"]), int(row["total"])) for row in rows], true[:count])
     _, messages, total = true[0]
     check(f"{messages} of {total}, {100 * messages / total:.0f} %" in site.run(*words), site.run(*words))
 

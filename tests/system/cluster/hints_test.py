@@ -126,7 +126,7 @@ def machine_removed_by_force(cluster):
 def removed(cluster, gone):
     """It comes back with one command and a token."""
     gone.start()
-    follow(gone, trouble_of(gone, "removed this node"), member=cluster.leader())
+    follow(gone, trouble_of(gone, "has left its cluster or was removed"), member=cluster.leader())
     cluster.nodes.append(gone)
     wait_healthy(cluster, [node.name for node in cluster.nodes])
 

@@ -13,7 +13,7 @@ from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.nights import Nights, begin_nights, flip
 from testenv.packs import listed, spoil
-from testenv.releases import PREVIOUS, release_build
+from testenv.releases import release_build
 from testenv.stored import kept, submit_noise
 from testenv.wait import check, check_equal, contains, wait_for
 
@@ -71,10 +71,10 @@ def test_nights_of_different_restores_are_kept_apart(world: World, cloud: Cloud)
     check_equal("the messages of the first restore's last night", kept(nights.node)["mail"], 5)
 
 
-@pytest.mark.previous_release
-def test_a_folder_of_the_previous_release_is_continued(world: World, cloud: Cloud) -> None:
+@pytest.mark.older_releases
+def test_a_folder_of_0_7_0_is_continued(world: World, cloud: Cloud) -> None:
     """That release has restored twice, and its nights do not tell which restore they are of."""
-    current, world.build = world.build, release_build(PREVIOUS)
+    current, world.build = world.build, release_build("0.7.0")
     nights = begin_nights(found_node(world, cloud))
     node = nights.node
     submit_noise(node, 1, 600)

@@ -39,6 +39,8 @@ test('alerts: a row leads to its people, and is marked as done with a name', asy
 
 test('alerts: one click takes a suggested watch, and delivered phishing needs none', async () => {
   await site.willChange();
+  const { alerts } = await site.call<{ alerts: { number: number; watch: string }[] }>('alert.list');
+  await site.call('alert.done', { number: alerts.find(one => one.watch === 'delivered-phishing')?.number });
   await site.visit({ at: 'system/watches', who: 'analyst' }, async page => {
     await page.getByRole('button', { name: 'Watch this' }).first().click();
     await page.getByRole('row', { name: /harmful-sites/ }).waitFor();

@@ -300,6 +300,9 @@ for (const { name: by, press, write } of hands) {
         }
         await press(page.locator(place).getByRole('button', { name }).first());
         await write(page.getByLabel('Reason'), 'asked for');
+        if (name === 'Release') {
+          await page.getByLabel('it is a false positive').check();
+        }
         await press(page.locator('dialog').getByRole('button', { name }));
         await page.locator('.notice').getByText(notice).waitFor();
       });
