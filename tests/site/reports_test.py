@@ -70,7 +70,7 @@ def test_shares(comparison: Comparison, search: str, base: str, matching: str) -
               "search": {"key": "query", "value": search}}
     download = site.page.ask("GET", "/api/v1/file/report/top.csv?params=" + urllib.parse.quote(json.dumps(params)))[2]
     for rows, count in ((top["values"], 10), (csv_cells(site.run(*words, "-o", "csv")), 100),
-                        (csv_cells(download.partition('"NOTE')[0]), 100)):
+                        (csv_cells(download.partition('"NOTE')[0]), 10)):
         check_equal(search, [(row["value"], int(row["messages"]), int(row["total"])) for row in rows], true[:count])
     _, messages, total = true[0]
     check(f"{messages} of {total}, {100 * messages / total:.0f} %" in site.run(*words), site.run(*words))

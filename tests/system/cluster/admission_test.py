@@ -363,19 +363,29 @@ class Admission:
             problem for problem in self.cluster.nodes[0].status(stale=False).get("problems", [])
             if "30 records from before d joined" in problem["what"]], 30, PASSING)
         self.leave(self.d)
-        self.d.muster("cluster", "init", "alone")
-        self.own_records(self.d, "OWN-D", 5, 101)
+        with pytest.raises(RpcError, match="has left its cluster"):
+            self.own_records(self.d, "OWN-D", 5, 101)
         self.join(self.d, self.token())
         self.settle(self.d)
         found = wait_for("the lives are looked at", lives, 30, PASSING)
-        check_equal("what is kept of two lives", [entry["undelivered"] for entry in found], [30, 5])
-        self.d.muster("node", "saved", "discard", found[1]["lineage"], "--yes")
+        check_equal("what outlasts leaving", [entry["undelivered"] for entry in found if entry["state"] == "kept"], [30])
         self.d.muster("node", "saved", "submit")
-        wait_for("the older one is submitted", lambda: [e["state"] for e in self.d.call("node.saved.list")["lives"]]
-                 == ["submitted"], 30, PASSING)
+        wait_for("it is submitted", lambda: self.found("OWN-D", 30), 30, PASSING)
         check(self.found("OWN-D", 7) and not self.found("OWN-D", 101), "the wrong records were submitted")
         wait_for("two folders are left",  # Another thread removes them.
                  lambda: sum(name.startswith("lineage-") for name in os.listdir(self.d.data)) == 2)
+
+    def saved_and_discarded(self) -> Node:
+        node = self.node("g")
+        self.own_records(node, "OWN-G", 5)
+        self.join(node, self.token())
+        self.settle(node)
+        (life,) = wait_for("its life is looked at", lambda: [
+            one for one in node.call("node.saved.list").get("lives", []) if one["state"] == "kept"], 30, PASSING)
+        node.muster("node", "saved", "discard", life["lineage"], "--yes")
+        wait_for("its folder is gone", lambda: not os.path.exists(life["folder"]))
+        check_equal("in the cluster", self.found("OWN-G", 1), [])
+        return node
 
     # ---- Reset ----
 
@@ -427,4 +437,4 @@ def test_a_joiner_keeps_its_own_records(site: Admission) -> None:
     f = site.keep_records()
     site.saved_aside()
     site.reset(f)
-    site.cluster.nodes += [site.d, f]
+    site.cluster.nodes += [site.d, f, site.saved_and_discarded()]
