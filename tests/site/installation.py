@@ -84,11 +84,12 @@ class Installation:
         self.node.call("export.omit", {"omitted": ",".join(["nothing", *omitted])})
 
     def run(self, program: str, *arguments: object, zone: str = "Pacific/Auckland") -> str:
-        """By default in a zone that nothing at the site has."""
+        """By default in a zone that nothing at the site has. A CSV file that calls itself incomplete ends with 7."""
         done = subprocess.run([self.world.program(program), "--socket", self.node.socket, *map(str, arguments)],
                               env={**self.world.environment(), "TZ": zone}, stdin=subprocess.DEVNULL,
                               capture_output=True, check=False)
-        check(done.returncode == 0, f"{program} ended with {done.returncode}: {done.stderr.decode()}")
+        expected = 7 if b'\r\n"ERROR: ' in done.stdout else 0
+        check(done.returncode == expected, f"{program} ended with {done.returncode}: {done.stderr.decode()}")
         return done.stdout.decode()
 
     def push(self, logs: pathlib.Path, options: list[str], chance: random.Random) -> None:
