@@ -31,6 +31,8 @@
  * a hundred times what it costs. One with few records does not wait. */
 #define RECOUNT_MS_PER_RECORD 50U
 #define RECOUNT_FEW 100U
+/* See on_mention(). */
+#define RECOUNT_SETTLED_MS 60000U
 /* How often the table is searched for those that are due. */
 #define RECOUNT_MS 1000U
 
@@ -571,7 +573,25 @@ static bool needs_sweep(const struct malicious_file *file, const struct message_
                : file->verdict_count > 0 || !file_is_convicted(record, digest_of(file));
 }
 
-static void on_record(struct file_table *table, const struct message_record *record)
+/* Mail that was stored with the verdict of another message's scan, and has no copies, only changes a count in the alert.
+ * Such mail can be frequent, so it is counted together later. */
+static void on_mention(struct file_table *table, struct malicious_file *file,
+                       const struct message_record *record, uint64_t now_ms)
+{
+    const bool is_settled =
+        file->verdict_count == 0 && file->withdrawal.state == WITHDRAWAL_KNOWN &&
+        file->withdrawal.found.withdrawn_ms == 0 && file->alert.size > 0 &&
+        record->relations.count == 0 && file_conviction_shared(record, digest_of(file)).size > 0;
+    if (!is_settled) {
+        enqueue(table, file, 0);
+    } else if (!file->needs_recount) {
+        file->needs_recount = true;
+        file->recount_at_ms = number_max(file->recount_at_ms, now_ms + RECOUNT_SETTLED_MS);
+    }
+}
+
+static void on_record(struct file_table *table, const struct message_record *record,
+                      uint64_t now_ms)
 {
     const struct record_observable *observables = record->observables.items;
     const bool is_verdict = record_is_file_verdict(record);
@@ -587,7 +607,7 @@ static void on_record(struct file_table *table, const struct message_record *rec
             file->withdrawal = (struct withdrawal_search){0};
             enqueue_whole(table, file);
         } else if (file != NULL && needs_sweep(file, record)) {
-            enqueue(table, file, 0);
+            on_mention(table, file, record, now_ms);
         }
     }
 }
@@ -630,7 +650,7 @@ static void on_batch_ended(void *context, const struct record_batch *batch)
     const bool is_news = batch != &worker->ingest.batch || worker->is_recalling;
     for (size_t i = 0; is_news && i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
-        on_record(&worker->table, merged != NULL ? merged : &batch->records[i]);
+        on_record(&worker->table, merged != NULL ? merged : &batch->records[i], worker->now_ms);
         worker->table.scans.is_needed |= file_any_is_convicted(&batch->records[i]);
     }
 }
