@@ -368,7 +368,7 @@ class Admission:
         self.join(self.d, self.token())
         self.settle(self.d)
         found = wait_for("the lives are looked at", lives, 30, PASSING)
-        check_equal("what outlasts leaving", [entry["undelivered"] for entry in found if entry["state"] == "kept"], [30])
+        check_equal("what outlasts leaving", [one["undelivered"] for one in found if one["state"] == "kept"], [30])
         self.d.muster("node", "saved", "submit")
         wait_for("it is submitted", lambda: self.found("OWN-D", 30), 30, PASSING)
         check(self.found("OWN-D", 7) and not self.found("OWN-D", 101), "the wrong records were submitted")
