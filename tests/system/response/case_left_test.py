@@ -155,8 +155,13 @@ def test_a_long_list_is_counted_and_ticked_whole(campaign: Campaign) -> None:
     node = campaign.node
     campaign.mail(DELIVERED, *(f"u{number}" for number in range(1200)), at_s=SENT_S)
     campaign.contain()
+
+    def whole_groups(method: str, params: dict) -> list[dict]:
+        """On a busy machine, reading the list can run out of time, and the answer then says that it is incomplete."""
+        return wait_for(f"{method} is complete", lambda: (
+            told := node.call(method, params, 60)).get("complete") and told["groups"], 60)
     for method, params, open_count in ("case.left", {}, 1204), ("case.tick", {"kind": "mailbox"}, 0):
-        group = next(one for one in node.call(method, params, 60)["groups"] if one["kind"] == "mailbox")
+        group = next(one for one in whole_groups(method, params) if one["kind"] == "mailbox")
         check_equal(method, (group["open"], group["total"], len(group["items"])), (open_count, 1204, 100))
 
 
