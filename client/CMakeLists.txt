@@ -168,10 +168,6 @@ add_library(tool STATIC
     muster/investigate/import_expiry.c
     muster/investigate/remedy_call.c
     muster/investigate/result_text.c
-    muster/cluster/cmd_backup.c
-    muster/cluster/cmd_backup_copy.c
-    muster/cluster/cmd_backup_list.c
-    muster/cluster/cmd_backup_save.c
     muster/cluster/cmd_cluster.c
     muster/cluster/cmd_cluster_certificates.c
     muster/cluster/cmd_cluster_join.c
@@ -188,30 +184,6 @@ add_library(tool STATIC
     muster/cluster/cmd_node_saved.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
-    muster/cluster/backup_file.c
-    muster/cluster/backup_room.c
-    muster/cluster/backup_save.c
-    muster/cluster/backup_view.c
-    muster/cluster/copy_ledger.c
-    muster/cluster/copy_ledger_file.c
-    muster/cluster/copy_packs.c
-    muster/cluster/copy_plan.c
-    muster/cluster/copy_prune.c
-    muster/cluster/copy_survey.c
-    muster/cluster/draft_file.c
-    muster/cluster/kept_backups.c
-    muster/cluster/night_copy.c
-    muster/cluster/night_folder.c
-    muster/cluster/pack_prune.c
-    muster/cluster/pack_writer.c
-    muster/cluster/piece_index.c
-    muster/cluster/read_back_log.c
-    muster/cluster/sftp_copy.c
-    muster/cluster/sftp_link.c
-    muster/cluster/sftp_login.c
-    muster/cluster/snapshot_fetch.c
-    muster/cluster/snapshot_folder.c
-    muster/cluster/snapshot_proof.c
     muster/cluster/stranded.c
     muster/notify/cmd_notify.c
     muster/notify/notice_channel.c
@@ -220,6 +192,34 @@ add_library(tool STATIC
     muster/notify/notice_smtp.c
     muster/notify/notice_webhook.c
     muster/notify/notices.c
+    muster/backup/cmd_backup.c
+    muster/backup/cmd_backup_copy.c
+    muster/backup/cmd_backup_list.c
+    muster/backup/cmd_backup_save.c
+    muster/backup/backup_file.c
+    muster/backup/backup_room.c
+    muster/backup/backup_save.c
+    muster/backup/backup_view.c
+    muster/backup/copy_ledger.c
+    muster/backup/copy_ledger_file.c
+    muster/backup/copy_packs.c
+    muster/backup/copy_plan.c
+    muster/backup/copy_prune.c
+    muster/backup/copy_survey.c
+    muster/backup/draft_file.c
+    muster/backup/kept_backups.c
+    muster/backup/night_copy.c
+    muster/backup/night_folder.c
+    muster/backup/pack_prune.c
+    muster/backup/pack_writer.c
+    muster/backup/piece_index.c
+    muster/backup/read_back_log.c
+    muster/backup/sftp_copy.c
+    muster/backup/sftp_link.c
+    muster/backup/sftp_login.c
+    muster/backup/snapshot_fetch.c
+    muster/backup/snapshot_folder.c
+    muster/backup/snapshot_proof.c
     muster/setup/cmd_setup.c
     muster/setup/setup.c
     muster/setup/setup_address.c

@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "cluster/piece_index.h"
+#include "backup/piece_index.h"
 #include "fuzz_input.h"
 
 #define PIECE_COUNT 3

@@ -6,8 +6,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "backup/sftp_copy.h"
 #include "base/text.h"
-#include "cluster/sftp_copy.h"
 #include "fuzz_input.h"
 
 #define ANSWER_SIZE_MAX 512U

@@ -9,12 +9,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup/kept_backups.h"
+#include "backup/snapshot_folder.h"
 #include "base/clock.h"
 #include "base/program.h"
 #include "base/typed_text.h"
 #include "cli/cmd.h"
-#include "cluster/kept_backups.h"
-#include "cluster/snapshot_folder.h"
 #include "protocol/methods.h"
 #include "setup/setup_file.h"
 #include "setup/setup_unit.h"

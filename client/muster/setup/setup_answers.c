@@ -12,10 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup/cmd_backup_copy.h"
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_backup_copy.h"
 #include "parse/gateway_list.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"

@@ -9,12 +9,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup/cmd_backup_copy.h"
+#include "backup/night_folder.h"
+#include "backup/sftp_login.h"
+#include "backup/snapshot_folder.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_backup_copy.h"
-#include "cluster/night_folder.h"
-#include "cluster/sftp_login.h"
-#include "cluster/snapshot_folder.h"
 #include "setup.h"
 #include "setup_file.h"
 #include "setup_unit.h"

@@ -3,10 +3,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "backup/cmd_backup.h"
+#include "backup/snapshot_proof.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_backup.h"
-#include "cluster/snapshot_proof.h"
 #include "setup.h"
 
 static struct status check_node(const struct setup *setup)

@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "cluster/copy_ledger_file.h"
+#include "backup/copy_ledger_file.h"
 
 #include <glob.h>
 #include <limits.h>

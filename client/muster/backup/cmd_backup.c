@@ -10,8 +10,8 @@
 
 #include "backup_view.h"
 #include "cli/cmd.h"
-#include "cmd_cluster_recover.h"
-#include "cmd_cluster_resume.h"
+#include "cluster/cmd_cluster_recover.h"
+#include "cluster/cmd_cluster_resume.h"
 #include "night_folder.h"
 #include "protocol/methods.h"
 #include "protocol/recovery.h"
