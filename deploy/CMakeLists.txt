@@ -81,17 +81,6 @@ install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE
     ${PROJECT_SOURCE_DIR}/CHANGELOG.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md ${PROJECT_SOURCE_DIR}/SECURITY.md
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
-# Released programs name pages that have gone since. Each such page gets a line that points to its new place.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/moved.txt)
-file(STRINGS ${PROJECT_SOURCE_DIR}/docs/moved.txt moved_pages REGEX "^[^# ]+ " ENCODING UTF-8)
-foreach(row IN LISTS moved_pages)
-    string(REPLACE " " ";" row ${row})
-    list(POP_FRONT row old new)
-    cmake_path(GET old PARENT_PATH folder)
-    file(RELATIVE_PATH link /docs/${folder} /docs/${new})
-    file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/moved/${old} "This page has moved to [${new}](${link}).\n")
-    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/moved/${old} DESTINATION ${CMAKE_INSTALL_DOCDIR}/docs/${folder})
-endforeach()
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY ${PROJECT_DESCRIPTION})

@@ -87,7 +87,7 @@ static struct status judge_own(struct restore_plan *plan)
                       "this node has stored %llu records of its own, %llu of them not yet exported",
                       (unsigned long long)export.produced, (unsigned long long)export.pending),
             "A backup cannot be merged with existing records. Run `muster setup --restore FILE` "
-            "on a fresh host, or here after \"Empty a node\" in recovery.md.");
+            "on a fresh host, or empty this node first (docs/guides/recovery.md#empty-a-node).");
     }
     return OK;
 }

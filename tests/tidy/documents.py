@@ -3,8 +3,8 @@
 
 Over every *.md file of TREE: the file and the heading that a link names, and source files in backquotes. With BUILD, a
 folder of a finished build, also the tests, and the commands of `muster` with their options; those that the programs
-themselves advise, too. The pages and headings that other files name must exist as well. In docs/moved.txt, each new
-address must exist, and no old one.
+themselves advise, too. The pages and headings that other files name must exist as well. A program must name a
+page by its path from the top of the tree, so that this check finds it.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -58,30 +58,13 @@ def bad_links(page: pathlib.Path, text: str) -> Iterator[str]:
             yield f"links to {target}, which has no such heading"
 
 
-def bad_moves(docs: pathlib.Path) -> Iterator[str]:
-    lines = (docs / "moved.txt").read_text().splitlines()
-    rows = [line.split(" ") for line in lines if line and not line.startswith("#")]
-    olds = [row[0] for row in rows]
-    for old, *rest in rows:
-        page = old.partition("#")[0]
-        if len(rest) != 1:
-            yield f"must give one new address for {old}"
-        elif not exists(docs, rest[0]):
-            yield f"leads to {rest[0]}, which does not exist"
-        if exists(docs, old):
-            yield f"moves {old}, which still exists"
-        if olds.count(old) > 1:
-            yield f"moves {old} more than once"
-        if page not in olds and not exists(docs, page):
-            yield f"moves {old}, but not its page, which has gone"
-
-
 def bad_citations(tree: pathlib.Path) -> Iterator[str]:
     """The pages that sources, scripts and tests name by their path from the top of the tree."""
-    files = [path for folder in FOLDERS.split("|") for path in sorted((tree / folder).rglob("*"))
+    files = [path for folder in [*FOLDERS.split("|"), "catalogue"] for path in sorted((tree / folder).rglob("*"))
              if path.is_file() and path.suffix != ".md" and "node_modules" not in path.parts]
     for path in files:
-        for address in re.findall(r"(?<![\w/-])docs/[\w./-]+\.md(?:#[\w-]+)?", path.read_text(errors="replace")):
+        text = path.read_text(errors="replace").replace("/usr/share/doc/muster/", " ")
+        for address in re.findall(r"(?<![\w/-])docs/[\w./-]+\.md(?:#[\w-]+)?", text):
             if not exists(tree, address):
                 yield f"{path.relative_to(tree)} names {address}, which does not exist"
 
@@ -141,6 +124,12 @@ def said_by(source: pathlib.Path) -> str:
     return "\n".join(re.findall(r'"((?:[^"\\\n]|\\.)*)"', joined)).replace("\\n", "\n")
 
 
+def bare_pages(said: str) -> Iterator[str]:
+    """A link in Markdown is checked on the generated page that it becomes part of."""
+    for name in re.findall(r"(?:^| |(?<!\])\()([\w-]+\.md)\b", said, re.M):
+        yield f"names {name} without its path, such as docs/guides/"
+
+
 def main() -> int:
     if len(sys.argv) not in (2, 3):
         print(__doc__, file=sys.stderr)
@@ -157,12 +146,13 @@ def main() -> int:
         for complaint in found:
             print(f"{page.relative_to(tree)} {complaint}", file=sys.stderr)
         complaints += len(found)
-    for complaint in [*bad_citations(tree), *(f"docs/moved.txt {one}" for one in bad_moves(tree / "docs"))]:
+    for complaint in bad_citations(tree):
         print(complaint, file=sys.stderr)
         complaints += 1
     libraries = ("store", "protocol", "client", "server")
     for source in sorted(path for library in libraries for path in (tree / library).rglob("*.c")):
-        for complaint in program.bad_commands(said_by(source)) if program is not None else ():
+        said = said_by(source)
+        for complaint in [*bare_pages(said), *(program.bad_commands(said) if program is not None else ())]:
             print(f"{source.relative_to(tree)} {complaint}", file=sys.stderr)
             complaints += 1
     return 1 if complaints or not pages else 0

@@ -11,9 +11,8 @@ failures=0
 
 check() { # Expected (good, bad), what it is about, a line of a page, or of the file that is named.
     tree=$(mktemp -d)
-    mkdir -p "$tree/docs" "$tree/store/include/store"
+    mkdir -p "$tree/docs" "$tree/catalogue" "$tree/store/include/store"
     : >"$tree/store/include/store/store.h"
-    : >"$tree/docs/moved.txt"
     printf '# Other page\n\n## The (second) heading\n' >"$tree/docs/other.md"
     printf '# Page\n\n%b\n' "$3" >"$tree/${4:-docs/page.md}"
     if "$python" "$documents" "$tree" "$build" 2>/dev/null; then found=good; else found=bad; fi
@@ -47,14 +46,8 @@ other=docs/other # In two parts, or this script would itself name a page that do
 check good 'a page in a comment' "/* See $other.md#the-second-heading. */" store/words.c
 check bad 'a missing page in a comment' "/* See ${other}s.md. */" store/words.c
 check bad 'a missing heading in a comment' "/* See $other.md#the-third-heading. */" store/words.c
-
-moved=docs/moved.txt
-check good 'moves' 'old.md other.md\nold.md#a other.md#the-second-heading\nother.md#b other.md' $moved
-check bad 'a move to a missing page' 'old.md new.md' $moved
-check bad 'a move to a missing heading' 'old.md other.md#the-third-heading' $moved
-check bad 'a move to nowhere' 'old.md' $moved
-check bad 'a move of a page that exists' 'other.md other.md#the-second-heading' $moved
-check bad 'a move of a heading that exists' 'other.md#the-second-heading other.md' $moved
-check bad 'a move of a heading without its page' 'old.md#a other.md' $moved
-check bad 'two moves of one page' 'old.md other.md\nold.md other.md#the-second-heading' $moved
+check bad 'a missing page in the catalogue' "en: See ${other}s.md." catalogue/words.txt
+check bad 'a missing page where the package puts it' "/usr/share/doc/muster/${other}s.md" store/words.c
+check good 'a page that a program names' "\"See $other.md.\"" store/words.c
+check bad 'one that it names without its path' '"See other.md."' store/words.c
 [ "$failures" -eq 0 ]

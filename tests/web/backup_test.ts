@@ -22,7 +22,7 @@ test('backup: a host names its failed backup and its stopped service', async () 
 });
 
 test('backup: removing the last member that keeps the level says that there is no way back', async () => {
-  await stage.visit({ at: 'members' }, async page => {
+  await stage.visit({ at: 'system/members' }, async page => {
     const { members } = stage.mock.world.status;
     const holder = members.find(one => !one.self && !one.leader);
     const warning = page.getByRole('dialog').getByText('no node can go back');

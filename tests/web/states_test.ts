@@ -361,7 +361,7 @@ test('when the session is over the password is asked above the page, and the not
 });
 
 test('the page names the machine that serves it, whoever leads', async () => {
-  await stage.visit({ state: 'led by another', at: 'members' }, async page => {
+  await stage.visit({ state: 'led by another', at: 'system/members' }, async page => {
     await page.getByText('Connected to mx1').waitFor();
     await page.getByRole('button', { name: 'Actions for mx1' }).click();
     await page.getByRole('menuitem', { name: 'Make leader' }).waitFor();
@@ -370,7 +370,7 @@ test('the page names the machine that serves it, whoever leads', async () => {
 });
 
 test('a member that catches up shows the share, rate and time left of its transfer', async () => {
-  await stage.visit({ state: 'led by another', at: 'members' }, async page => {
+  await stage.visit({ state: 'led by another', at: 'system/members' }, async page => {
     const mib = 2 ** 20;
     const member = stage.mock.world.status.members.at(-1) ?? {};
     Object.assign(member, { catching_up: true });
@@ -384,7 +384,7 @@ test('a member that catches up shows the share, rate and time left of its transf
 });
 
 test('a node has joined only when it is a member, also if a removed node had its name', async () => {
-  await stage.visit({ state: 'led by another', at: 'members' }, async page => {
+  await stage.visit({ state: 'led by another', at: 'system/members' }, async page => {
     const { members } = stage.mock.world.status;
     const node = members.at(-1) ?? {};
     const become = (change: object) => {

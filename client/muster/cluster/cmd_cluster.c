@@ -189,7 +189,7 @@ static int run_cluster_remove(struct cli *cli)
     exit_code = cli_call(cli, RPC_CLUSTER_REMOVE, &removal, NULL);
     if (exit_code == 0 && removal.force && !cli->json) {
         (void)printf("If it was stolen, also revoke the join tokens and check the users:\n"
-                     "see \"A stolen machine\" in security.md of the manual.\n");
+                     "see docs/reference/security.md#a-stolen-machine in the manual.\n");
     }
     return exit_code;
 }

@@ -198,9 +198,10 @@ static struct status check_serial(struct setup *setup)
         slice_equal(self->serial, serial)) {
         return OK;
     }
-    return fail(STATUS_REFUSED,
-                "this node began with another serial number, and keeps it\nLet it leave its "
-                "cluster, or empty it (recovery.md); then run setup again.");
+    return fail(
+        STATUS_REFUSED,
+        "this node began with another serial number, and keeps it\nLet it leave its "
+        "cluster, or empty it (docs/guides/recovery.md#empty-a-node); then run setup again.");
 }
 
 static bool is_settled(const struct setup *setup)

@@ -24,8 +24,8 @@ struct status setup_unit_control(struct setup *setup, const char *verb, const ch
     char said[SETUP_OUTPUT_SIZE];
     const int code = setup_unit_spawn((const char *[]){"systemctl", verb, name, NULL}, said);
     if (code < 0) {
-        return fail(STATUS_NOT_FOUND,
-                    "systemctl cannot be run\nWithout systemd, set up by hand: see install.md.");
+        return fail(STATUS_NOT_FOUND, "systemctl cannot be run\nWithout systemd, set up by hand: "
+                                      "see docs/reference/formats.md#set-up-a-host-by-hand.");
     }
     const char *remedy = setup_text(setup, "See `journalctl -u %s`, then run setup again.", name);
     return code == 0 ? OK : fail(STATUS_IO, "systemctl %s: %.130s\n%s", verb, said, remedy);

@@ -2,10 +2,6 @@
 
 Of the developers' pages, only the benchmarks are served.
 
-Each old address in docs/moved.txt leads to its new place. A page that has gone is served as a link to its successor,
-and an old anchor is the id of a link on its old page. The manual's script follows these links. Such pages are not in
-the navigation, and so not in the search.
-
 SPDX-License-Identifier: Apache-2.0
 """
 import collections
@@ -18,9 +14,8 @@ import re
 
 from markupsafe import Markup
 from mkdocs.config.defaults import MkDocsConfig
-from mkdocs.structure.files import File, Files
+from mkdocs.structure.files import Files
 from mkdocs.structure.pages import Page
-from mkdocs.utils import get_relative_url
 
 HEADING = re.compile(r'<h[1-6] id="([^"]*)">(.*?)</h[1-6]>', re.S)
 PAGE_LINK = re.compile(r"\[([^][]+)\]\(([\w./-]+\.md)(?:#[^)]*)?\)")
@@ -28,30 +23,16 @@ PAGE_LINK = re.compile(r"\[([^][]+)\]\(([\w./-]+\.md)(?:#[^)]*)?\)")
 # The type Section of client/web/page/src/manual/ranking.ts.
 sections: list[dict[str, str]] = []
 
-# By old page and old anchor, the new address. The empty anchor stands for a page that has gone.
-moved: dict[str, dict[str, str]] = {}
-
 
 def is_served(path: str) -> bool:
     return not path.startswith("developers/") or path == "developers/benchmarks.md"
 
 
-def has_gone(path: str) -> bool:
-    return "" in moved.get(path, {})
-
-
-def on_files(files: Files, config: MkDocsConfig, **_: object) -> Files:
-    table = pathlib.Path(config.docs_dir, "moved.txt")
-    for old, new in re.findall(r"^([^#\s]\S*) (\S+)$", table.read_text("utf-8"), re.M):
-        path, _hash, anchor = old.partition("#")
-        moved.setdefault(path, {})[anchor] = new
-    gone = [File(path, config.docs_dir, config.site_dir, False) for path in moved if has_gone(path)]
-    return Files([file for file in [*files, *gone] if is_served(file.src_uri) and file.src_uri != table.name])
+def on_files(files: Files, **_: object) -> Files:
+    return Files([file for file in files if is_served(file.src_uri)])
 
 
 def on_page_read_source(page: Page, **_: object) -> str | None:
-    if has_gone(page.file.src_uri):
-        return "# This page has moved"
     # The build adds the tables of fields to the page of the RPC.
     if page.file.src_uri == "reference/rpc.md" and "RPC_PAGE" in os.environ:
         return pathlib.Path(os.environ["RPC_PAGE"]).read_text("utf-8")
@@ -95,18 +76,6 @@ def on_page_content(content: str, page: Page, **_: object) -> str:
     # A block that is wider than the screen scrolls, also by keyboard.
     content = content.replace("<table>", '<div class="table" tabindex="0"><table>')
     return content.replace("</table>", "</table></div>").replace("<pre>", '<pre tabindex="0">')
-
-
-def on_page_context(context: dict[str, object], page: Page, **_: object) -> dict[str, object]:
-    """Give the template the page's old anchors. A new place that is not served has a name, but no link."""
-    def link(new: str) -> str | None:
-        path, mark, anchor = new.partition("#")
-        url = path.removesuffix(".md").replace("README", "index") + ".html"
-        return get_relative_url(url, page.url) + mark + anchor if is_served(path) else None
-
-    context["moved"] = [{"anchor": anchor or "_moved", "name": new, "link": link(new)}
-                        for anchor, new in moved.get(page.file.src_uri, {}).items()]
-    return context
 
 
 def on_post_build(config: MkDocsConfig) -> None:

@@ -131,7 +131,7 @@ def when_members_go(cluster):
     wait_for("it waits", lambda: "waiting for" in key_of(cluster)["message"], 30, PASSING)
     told = leader.muster("cluster", "remove", gone.name, "--force", "--yes")
     check("renew them in the Cisco XDR portal" in told, f"no advice to renew the credentials: {told}")
-    check("A stolen machine" in told, f"no pointer to the steps after a theft: {told}")
+    check("#a-stolen-machine" in told, f"no pointer to the steps after a theft: {told}")
     cluster.nodes.remove(gone)
     wait_epoch(cluster, 7)
     check(f"{gone.name}, which is no longer a member, could read the password of main" in problems_of(cluster),

@@ -21,7 +21,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = {f"/manual/{source.relative_to(ROOT / 'docs').with_suffix('.html')}".replace("README", "index"): source
            for source in sorted((ROOT / "docs").rglob("*.md"))
            if ROOT / "docs/developers" not in source.parents or source.name == "benchmarks.md"}
-MOVES = re.findall(r"^([^#\s]\S*) (\S+)$", (ROOT / "docs/moved.txt").read_text(), re.M)
 MARKDOWN_TAGS = set("a blockquote br code div em h1 h2 h3 h4 h5 h6 hr img li ol p pre strong table tbody td th thead "
                     "tr ul".split())
 
@@ -117,33 +116,14 @@ def test_the_pages(manual: Manual) -> None:
     assert not faults, "\n".join(faults)
 
 
-def served(address: str) -> str:
-    return "/manual/" + address.replace(".md", ".html").replace("README", "index")
-
-
-def test_each_old_address_leads_to_its_new_place(manual: Manual) -> None:
-    moves = [(old, new) for old, new in MOVES if not old.startswith("developers/") or "benchmarks" in old]
-    assert ("reference/backups.md", "guides/backup.md") in moves
-    for old, new in moves:
-        path, _, anchor = served(old).partition("#")
-        document = manual.find(path)
-        notice = document and re.search(f'<p class="moved" id="{anchor or "_moved"}">(.*?)</p>', document.text, re.S)
-        assert notice, old
-        if served(new).partition("#")[0] in SOURCES:
-            assert Document(path, notice[1]).links == {served(new)}
-            assert manual.broken([served(new)]) == []
-        else:
-            assert f"<code>docs/{new}</code>" in notice[1]
-
-
-def test_the_search_has_no_old_address(manual: Manual) -> None:
+def test_the_search_leads_to_what_exists(manual: Manual) -> None:
     contents = manual.find("/manual/index.html")
     assert contents
     index = next(address for address in contents.loads if address.endswith(".json"))
     sections = json.loads(manual.read(index) or "")
     found = {f"/manual/{section['path']}#{section['anchor']}".rstrip("#") for section in sections}
     assert "/manual/guides/backup.html" in found
-    assert not found & {served(old) for old, _ in MOVES}
+    assert manual.broken(found) == []
 
 
 def test_a_page_for_developers_is_named_but_not_served(manual: Manual) -> None:
@@ -160,7 +140,6 @@ def test_every_view_has_its_guide(manual: Manual) -> None:
     addresses = re.findall(r"'(\S+\.html\S*)'", (ROOT / "client/web/page/src/show/help.tsx").read_text())
     assert "guides/helpdesk.html" in addresses
     assert manual.broken(f"/manual/{address}" for address in addresses) == []
-    assert not {f"/manual/{address}" for address in addresses} & {served(old) for old, _ in MOVES}
 
 
 def test_every_problem_and_refusal_has_its_entry(manual: Manual) -> None:

@@ -58,25 +58,6 @@ test('manual: a problem and a refusal lead to their entries', async () => {
   });
 });
 
-test('manual: an old address leads to its new place, and Back leaves it', async () => {
-  await site.visit({ who: '' }, async page => {
-    const manual = `${site.address}/manual`;
-    await page.goto(`${manual}/index.html`);
-    for (const [old, now] of [
-      ['reference/backups.html', /guides\/backup\.html$/],
-      ['reference/backups.html#nowhere', /guides\/backup\.html$/],
-      ['reference/backups.html#the-recovery-key', /guides\/backup\.html#./],
-      ['reference/commands.html#muster-snapshot-save', /commands\.html#muster-backup-save$/],
-    ] as const) {
-      await page.goto(`${manual}/${old}`, { waitUntil: 'commit' });
-      await page.waitForURL(now);
-      assert.equal(await page.locator('.moved:visible').count(), 0);
-      await page.goBack();
-      assert.equal(page.url(), `${manual}/index.html`);
-    }
-  });
-});
-
 test('manual: the answer to a question is among the first three results', async () => {
   await site.visit({ who: '' }, async page => {
     await page.goto(`${site.address}/help`);

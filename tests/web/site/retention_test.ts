@@ -11,7 +11,7 @@ import { atRest } from '../hands';
 import { site } from './site';
 
 const HOUR_MS = 3_600_000;
-const panel = { at: 'overview?show=retention' };
+const panel = { at: 'system/retention' };
 
 const settingsSaved = () => site.calls('retention.set').filter(params => !params.trial).length;
 

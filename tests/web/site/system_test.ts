@@ -8,11 +8,7 @@ import { test } from 'node:test';
 import { atRest } from '../hands';
 import { site } from './site';
 
-test('system: the addresses of earlier releases lead to their content', async () => {
-  await site.visit({ at: 'members' }, page => page.getByRole('row', { name: /^mx1 .*leader/ }).waitFor());
-  await site.visit({ at: 'overview?show=retention' }, page =>
-    page.getByRole('heading', { name: 'Retention' }).waitFor(),
-  );
+test('system: the page for Cisco XDR leads to the appliance logins', async () => {
   await site.visit({ at: 'cloud' }, async page => {
     await page.getByRole('link', { name: 'Appliance logins' }).click();
     await page.getByRole('button', { name: 'Actions for sma' }).waitFor();

@@ -30,20 +30,7 @@ function showCurrentPage(): void {
   }
 }
 
-/* Follows an old address of docs/moved.txt, so that Back does not return to it. An old anchor outranks its page. */
-function followMove(): void {
-  const anchor = location.hash.slice(1);
-  const notices = [...document.querySelectorAll('.moved')];
-  const notice = notices.find(({ id }) => encodeURI(id) === anchor) ?? document.getElementById('_moved');
-  const link = notice?.querySelector('a');
-  if (link) {
-    location.replace(link.href);
-  }
-}
-
-addEventListener('hashchange', followMove);
 addEventListener('DOMContentLoaded', () => {
-  followMove();
   document.querySelectorAll('.language-console').forEach(markCommands);
   document.querySelectorAll<HTMLImageElement>('article :not(a) > img').forEach(linkToFullSize);
   showCurrentPage();

@@ -37,15 +37,9 @@ function decoded(text: string): string {
   }
 }
 
-/* Addresses of earlier releases, which bookmarks still have. */
-const moved = new Map([
-  ['members', 'system/members'],
-  ['overview?show=retention', 'system/retention'],
-]);
-
 function here(): Route {
   const hash = location.hash.replace(/^#\/?/, '');
-  const [path = '', query = ''] = (moved.get(hash) ?? hash).split(/\?(.*)/s);
+  const [path = '', query = ''] = hash.split(/\?(.*)/s);
   const [page = '', id = ''] = path.split('/').map(decoded);
   return {
     page: pages.find(one => one === page) ?? '',
