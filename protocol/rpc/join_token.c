@@ -14,8 +14,7 @@
 #include "catalogue/maintenance.h"
 #include "protocol/protocol.h"
 
-#define PREFIX "muster2."      /* With the members' keys. */
-#define PREFIX_BARE "muster1." /* Without. */
+#define PREFIX "muster2."
 #define PREFIX_SIZE (sizeof(PREFIX) - 1)
 #define KEY_SIZE (sizeof(((struct join_token *)NULL)->keys[0]))
 #define FAMILY "muster" /* What tokens of every version begin with. */
@@ -49,9 +48,7 @@ static void append_addresses(const struct join_token *token, struct buffer *out)
         uint8_t size = (uint8_t)strnlen(token->addresses[i], sizeof(token->addresses[i]));
         buffer_append(out, &size, 1);
         buffer_append(out, token->addresses[i], size);
-        if (token->named) {
-            buffer_append(out, token->keys[i], KEY_SIZE);
-        }
+        buffer_append(out, token->keys[i], KEY_SIZE);
     }
 }
 
@@ -86,7 +83,7 @@ struct status join_token_format(const struct join_token *token, struct buffer *o
     buffer_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX);
     buffer_reserve(out, RPC_JOIN_TOKEN_SIZE_MAX);
     append_bytes(token, &bytes);
-    buffer_append(out, token->named ? PREFIX : PREFIX_BARE, PREFIX_SIZE);
+    buffer_append(out, PREFIX, PREFIX_SIZE);
     bool done = base64url_encode(buffer_slice(&bytes), out);
     secret_wipe_buffer(&bytes);
     if (!done) {
@@ -104,11 +101,10 @@ struct status join_token_format(const struct join_token *token, struct buffer *o
 static struct status parse_addresses(const uint8_t *bytes, size_t size, struct join_token *out)
 {
     size_t at = 0;
-    size_t key_size = out->named ? KEY_SIZE : 0;
     while (at < size) {
         size_t address_size = bytes[at++];
         if (out->address_count == RPC_JOIN_TOKEN_ADDRESSES_MAX ||
-            address_size + key_size > size - at || address_size >= sizeof(out->addresses[0])) {
+            address_size + KEY_SIZE > size - at || address_size >= sizeof(out->addresses[0])) {
             return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_ADDRESSES_DAMAGED());
         }
         const char *address = (const char *)bytes + at;
@@ -118,8 +114,8 @@ static struct status parse_addresses(const uint8_t *bytes, size_t size, struct j
         }
         memcpy(out->addresses[out->address_count], address, address_size);
         at += address_size;
-        memcpy(out->keys[out->address_count++], bytes + at, key_size);
-        at += key_size;
+        memcpy(out->keys[out->address_count++], bytes + at, KEY_SIZE);
+        at += KEY_SIZE;
     }
     if (out->address_count == 0) {
         return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_NO_ADDRESS());
@@ -153,13 +149,11 @@ static struct status parse_bytes(const uint8_t *bytes, size_t size, struct join_
 struct status join_token_parse(struct slice text, struct join_token *out)
 {
     *out = (struct join_token){0};
-    bool named = text.size >= PREFIX_SIZE && memcmp(text.data, PREFIX, PREFIX_SIZE) == 0;
-    if (text.size < PREFIX_SIZE || (!named && memcmp(text.data, PREFIX_BARE, PREFIX_SIZE) != 0)) {
+    if (text.size < PREFIX_SIZE || memcmp(text.data, PREFIX, PREFIX_SIZE) != 0) {
         bool other_version =
             text.size > sizeof(FAMILY) - 1 && memcmp(text.data, FAMILY, sizeof(FAMILY) - 1) == 0;
-        return fail_as(STATUS_INVALID, other_version
-                                           ? CODED_JOIN_TOKEN_VERSION()
-                                           : CODED_JOIN_TOKEN_PREFIX(PREFIX, PREFIX_BARE));
+        return fail_as(STATUS_INVALID, other_version ? CODED_JOIN_TOKEN_VERSION()
+                                                     : CODED_JOIN_TOKEN_PREFIX(PREFIX, PREFIX));
     }
     if (text.size > RPC_JOIN_TOKEN_SIZE_MAX) {
         return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_LONG(RPC_JOIN_TOKEN_SIZE_MAX));
@@ -173,7 +167,6 @@ struct status join_token_parse(struct slice text, struct join_token *out)
         status = fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_CHARACTER());
     }
     if (!failed(status)) {
-        out->named = named;
         status = parse_bytes((const uint8_t *)bytes.data, bytes.size, out);
     }
     secret_wipe_buffer(&bytes);
@@ -185,7 +178,7 @@ struct status join_token_parse(struct slice text, struct join_token *out)
 
 bool join_token_names(const struct join_token *token, const uint8_t key_hash[32])
 {
-    bool named = !token->named;
+    bool named = false;
     for (size_t i = 0; i < token->address_count; i++) {
         named = named || memcmp(token->keys[i], key_hash, sizeof token->keys[i]) == 0;
     }

@@ -126,12 +126,10 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     if (!failed(status)) {
         status = x509_sign(key, buffer_slice(&statement), &signature);
     }
-    if (token->named && !failed(status)) {
+    if (!failed(status)) {
         status = join_proof_make(token, (struct slice){.data = binding, .size = RPC_BINDING_SIZE},
                                  buffer_slice(&statement), proof);
         admit.proof = (struct slice){.data = proof, .size = sizeof proof};
-    } else {
-        admit.secret = (struct slice){.data = token->secret, .size = sizeof token->secret};
     }
     if (!failed(status)) {
         admit.signature = buffer_slice(&signature);

@@ -7,7 +7,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <openssl/sha.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -33,7 +32,6 @@
 
 #define TOKEN_TTL_DEFAULT_S 3600
 #define TOKEN_TTL_MIN_S 60
-#define PROOF_LEVEL 2 /* Of clusters in which every member takes a proof instead of the secret. */
 #define STATEMENT_AGE_MAX_MS UINT64_C(600000) /* A statement is of now, give or take the clocks. */
 
 _Static_assert(ASK_ADMIT_EXTRA_MS >= VISIT_MS_MAX, "a silent appliance leaves time for the cloud");
@@ -53,12 +51,8 @@ static void add_member(struct join_token *token, struct slice address, struct sl
 static struct status add_members(struct call *call, struct join_token *token)
 {
     struct daemon *daemon = call->daemon;
-    struct cluster_view cluster;
     struct codec_list members;
-    struct status status = store_cluster(daemon->store, &call->arena, &cluster);
-    if (!failed(status)) {
-        status = store_members(daemon->store, &call->arena, &members);
-    }
+    const struct status status = store_members(daemon->store, &call->arena, &members);
     if (failed(status)) {
         return status;
     }
@@ -70,7 +64,6 @@ static struct status add_members(struct call *call, struct join_token *token)
             add_member(token, all[i].rpc_address, all[i].certificate);
         }
     }
-    token->named = cluster.level >= PROOF_LEVEL;
     return OK;
 }
 
@@ -104,10 +97,8 @@ static struct status make_token(struct call *call, struct rpc_token_created *sta
     if (!failed(status)) {
         status = add_members(call, &token);
     }
-    if (!failed(status) && token.named) {
+    if (!failed(status)) {
         status = join_proof_key(&token, hash);
-    } else {
-        (void)SHA256(token.secret, sizeof token.secret, hash);
     }
     struct buffer text = {0};
     if (!failed(status)) {

@@ -254,7 +254,7 @@ def besiege(cluster: Muster, crowd: Crowd, arguments: argparse.Namespace) -> Ite
 def fill(cluster: Muster) -> None:
     """Operators, and enough in the state to make questions costly."""
     for role in ("viewer", "operator"):
-        cluster.cli("a", "operator", "add", "--directory", str(cluster.directory), role, role)
+        cluster.cli("a", "user", "add", "--directory", str(cluster.directory), role, role)
     with RpcClient(cluster.socket(cluster.leader())) as client:
         client.call("records.submit", {"feed": "fill", "records": [record("FILL", mid) for mid in range(1, 1001)]})
         client.stream.sendall(request("export.resume") * AUDIT_LINES)

@@ -69,8 +69,8 @@ def main() -> None:
                           records_max=100_000_000, store_size_max_mib=262_144)
         cluster.form()
         node = cluster.nodes[0]
-        node.muster("operator", "add", "admin", "admin", "--directory", node.directory)
-        words = ("operator", "password", "admin", "--password-file", "-")
+        node.muster("user", "add", "admin", "admin", "--directory", node.directory)
+        words = ("user", "password", "admin", "--password-file", "-")
         wait_for("the level is raised", lambda: [node.muster(*words, secret="correct horse")], 30, (Failure,))
         fill(cluster, count)
         tasks = [stage(node, number, wave) for number, wave in enumerate(WAVES)]

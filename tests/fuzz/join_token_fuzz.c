@@ -13,6 +13,7 @@
 #include "protocol/protocol.h"
 
 #define FIXED_SIZE 88 /* Id, secret, fingerprint, cluster. */
+#define KEY_SIZE 32
 
 static void try_text(struct slice text)
 {
@@ -44,14 +45,14 @@ static void try_bytes(struct fuzz_input *input)
         struct slice address = slice_of(addresses[fuzz_u8(input) % 3U]);
         uint8_t address_size = (uint8_t)(address.size + (fuzz_u8(input) == 255));
         good = good && buffer_try_append(&bytes, &address_size, 1) &&
-               buffer_try_append(&bytes, address.data, address.size);
+               buffer_try_append(&bytes, address.data, address.size) &&
+               buffer_try_append(&bytes, fixed, KEY_SIZE);
     }
-    const char *family = fuzz_u8(input) % 2U == 0 ? "muster1." : "muster2.";
     struct slice rest = fuzz_rest(input);
     good = good && buffer_try_append(&bytes, rest.data, rest.size);
     uint32_t sum = htobe32(crc32c(0, buffer_slice(&bytes)));
     fuzz_must(good && buffer_try_append(&bytes, &sum, sizeof sum) &&
-                  buffer_try_append(&text, family, 8) &&
+                  buffer_try_append(&text, "muster2.", 8) &&
                   base64url_encode(buffer_slice(&bytes), &text),
               "there is memory");
     try_text(buffer_slice(&text));

@@ -64,8 +64,8 @@ class Installation:
         self.relay = Browser(f"127.0.0.1:{world.free_port()}")
         self.page = begin(world, self.node, "--relay-listen", self.relay.address)
         self.connect_to_cloud()
-        self.node.muster("operator", "add", OPERATOR, "operator", "--directory", self.node.directory)
-        self.node.muster("operator", "password", OPERATOR, "--password-file", "-", secret=password_of(OPERATOR))
+        self.node.muster("user", "add", OPERATOR, "operator", "--directory", self.node.directory)
+        self.node.muster("user", "password", OPERATOR, "--password-file", "-", secret=password_of(OPERATOR))
         check(self.page.sign_in(OPERATOR)[0] == 200, "the operator signs in")
 
     def connect_to_cloud(self) -> None:

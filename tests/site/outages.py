@@ -53,8 +53,8 @@ class ThreeNodes(Installation):
         self.page = begin(world, self.node, "--relay-listen", self.relay.address)
         self.connect_to_cloud()
         for name, role in ((OPERATOR, "operator"), ("feeder", "feed")):
-            self.node.muster("operator", "add", name, role, "--directory", world.directory)
-        self.node.muster("operator", "password", OPERATOR, "--password-file", "-", secret=password_of(OPERATOR))
+            self.node.muster("user", "add", name, role, "--directory", world.directory)
+        self.node.muster("user", "password", OPERATOR, "--password-file", "-", secret=password_of(OPERATOR))
 
     def omit(self, omitted: tuple[str, ...]) -> None:
         """The relay answers from its node's own data, and a follower learns of a change a moment later."""

@@ -99,7 +99,7 @@ class Stage:
         else:
             appliance.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
             place = ["--rest-url", appliance.endpoint("rest"), "--machine", f"{name}.{DOMAINS[0]}"]
-        self.muster(["appliance", "add", name, "--serial", appliance.serial, *place,
+        self.muster(["appliance", "login", "add", name, "--serial", appliance.serial, *place,
                      "--rest-pin", appliance.endpoint("certificate"), "--password-file", "-"], APPLIANCE_PASSWORD)
         return {field: value for field, value in appliance.state().items() if field != "fingerprint"}
 

@@ -131,7 +131,7 @@ def test_other_organisation(site: Site) -> None:
             return case if case["cloud"] == cloud else None
         return wait_for(f"the case is {cloud}", reached, 30)
     play(site, do.register, "relay", a)
-    a.muster("case", "new", "Invoice")
+    a.muster("case", "create", "Invoice")
     wait_case("saved")
     play(site, do.change_client, "foreign", False)
     play(site, do.deregister)

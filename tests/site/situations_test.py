@@ -518,8 +518,8 @@ def test_gaps_by_role(one: Gateway) -> None:
     one.feed(at(0, scanned(1, "salaries.exe"), *arrives(2, "Order", "desk@roles.test"), *leaves(2)[1:]))
     node, browser = one.site.node, Browser(one.site.page.address)
     for role in ("viewer", "helpdesk"):
-        node.muster("operator", "add", role, role, "--directory", node.directory)
-        node.muster("operator", "password", role, "--password-file", "-", secret=password_of(role))
+        node.muster("user", "add", role, role, "--directory", node.directory)
+        node.muster("user", "password", role, "--password-file", "-", secret=password_of(role))
     search = {"key": "query", "value": "file:salaries.exe or tls_out:none or from_domain:x.test", "serial": one.serial}
     browser.sign_in("viewer")
     one.same("a viewer's notes", gaps_in(browser.call("report.count", search)[1]),

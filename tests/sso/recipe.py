@@ -66,7 +66,7 @@ def main(work: str) -> None:
         cluster.form()
         node = cluster.nodes[0]
         secret = wait_for("the proxy is enabled", lambda: node.muster(
-            "proxy", "enable", "--operators", "soc", "--viewers", "メール", "--helpdesk", "service-desk",
+            "sso", "enable", "--operators", "soc", "--viewers", "メール", "--helpdesk", "service-desk",
             "--sign-out", "/oidc/callback?logout="), 30, (Failure,)).strip()
         node.call("records.submit", {"feed": "test", "records": records(MARK, "7")})
         certificate = make_certificate(world.directory, "localhost", "-addext", "subjectAltName=DNS:localhost")

@@ -11,7 +11,7 @@ from testenv.wait import check_equal, wait_for
 
 PROGRAM = os.path.join(os.path.dirname(__file__), "..", "standins", "appliancesim", "appliancesim.py")
 PASSWORD = "simulated-passphrase"
-# The exit code of `muster appliance check`, by what it has seen.
+# The exit code of `muster appliance login check`, by what it has seen.
 EXITS = {"not_registered": 0, "off": 0, "registered": 3, "unknown": 3, "unreachable": 4}
 
 
@@ -36,8 +36,9 @@ class Appliance:
     def add_rest(self, node: Node, *options: str, password: str = PASSWORD, expect: int = 0) -> str:
         """Its certificate is pinned, unless the options say how to trust it."""
         pin = [] if {"--yes", "--rest-ca"} & set(options) else ["--rest-pin", self.endpoint("certificate")]
-        return node.muster("appliance", "add", self.name, "--serial", self.serial, "--rest-url", self.endpoint("rest"),
-                           *pin, "--password-file", "-", *options, secret=password, expect=expect)
+        return node.muster("appliance", "login", "add", self.name, "--serial", self.serial,
+                           "--rest-url", self.endpoint("rest"), *pin, "--password-file", "-", *options,
+                           secret=password, expect=expect)
 
 
 class NodeAppliance(Appliance):
@@ -49,11 +50,11 @@ class NodeAppliance(Appliance):
         self.typed_serial = self.serial.swapcase()
 
     def add(self, node: Node, *options: str, expect: int = 0) -> str:
-        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.typed_serial,
-                           "--machine", "esa.example", *options, expect=expect)
+        return node.muster("appliance", "login", "add", self.name, "--host", self.endpoint("ssh"),
+                           "--serial", self.typed_serial, "--machine", "esa.example", *options, expect=expect)
 
     def check(self, node: Node, expected: str, *options: str) -> dict:
-        text = node.muster("appliance", "check", self.name, "-o", "json", *options, expect=EXITS[expected])
+        text = node.muster("appliance", "login", "check", self.name, "-o", "json", *options, expect=EXITS[expected])
         answer = json.JSONDecoder().raw_decode(text)[0]
         check_equal(f"the sight of {self.name}: {answer}", answer["entry"]["registration"], expected)
         return answer

@@ -24,6 +24,7 @@ import traceback
 
 from testenv.catalogue import ROWS, is_transient
 from testenv.cloud import Cloud
+from testenv.releases import spelled_for
 from testenv.rpc import Lost, RpcClient, RpcError
 from testenv.wait import PATIENCE, POLL_S, Failure, check, wait_for
 
@@ -164,7 +165,8 @@ class World(Share):
 
     def muster(self, node, *arguments, secret=None, timeout_s=150):
         """Run the tool against a node; the secret goes in by standard input. (exit code, out, err)"""
-        done = subprocess.run([self.program("muster"), "--socket", node.socket, *PATIENTLY, *arguments],
+        words = spelled_for(self.build, arguments)
+        done = subprocess.run([self.program("muster"), "--socket", node.socket, *PATIENTLY, *words],
                               input=(secret or "").encode(), capture_output=True, timeout=timeout_s,
                               env=self.environment(), check=False)
         out, err = done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")

@@ -83,14 +83,14 @@ def begin(world, node, *arguments):
 
 def make_people(node):
     for name, role in PEOPLE.items():
-        node.muster("operator", "add", name, role, "--directory", node.directory)
+        node.muster("user", "add", name, role, "--directory", node.directory)
 
         def set_password(name=name):
-            node.muster("operator", "password", name, "--password-file", "-", secret=password_of(name))
+            node.muster("user", "password", name, "--password-file", "-", secret=password_of(name))
             return True
         # The cluster's level is raised soon after its start.
         wait_for(f"{name} has a password", set_password, 30, (Failure,))
-    text = node.muster("operator", "password", "vera", "--password-file", "-", secret="short", expect=2)
+    text = node.muster("user", "password", "vera", "--password-file", "-", secret="short", expect=2)
     check("12 characters" in text, text)
 
 

@@ -21,6 +21,20 @@ PREVIOUS = "0.8.0"
 # Without optimisation, which compiles much sooner. A newer compiler may warn of more.
 OPTIONS = ("-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_C_FLAGS_DEBUG=-O0", "-DFAULTS=OFF", "-DWERROR=OFF", "-DWEB_PAGE=OFF")
 TARGETS = ("musterd", "muster", "muster-feed", "muster-web", "muster-cloudsim", "shifted_clock")
+# The tools of releases before PREVIOUS may know these commands only by their former names.
+FORMER_NAMES = {"user": "operator", "blocklist": "dictionary", "sso": "proxy", "case create": "case new",
+                "node saved delete": "node saved discard", "appliance login list": "appliance access",
+                "appliance login": "appliance"}
+
+
+def spelled_for(build: str, arguments: tuple[str, ...]) -> tuple[str, ...]:
+    """The arguments of `muster`, as the tool in this folder takes them."""
+    if pathlib.Path(build).parent.name in COMMITS.keys() - {PREVIOUS}:
+        for present, former in FORMER_NAMES.items():
+            words = tuple(present.split())
+            if arguments[:len(words)] == words:
+                return (*former.split(), *arguments[len(words):])
+    return arguments
 
 
 def run(*argv: object) -> None:

@@ -44,7 +44,7 @@ def openssl(*arguments, data=b""):
 def operator_files(cluster, name, role):
     directory = os.path.join(cluster.world.directory, f"of-{name}")
     os.makedirs(directory, exist_ok=True)
-    cluster.leader().muster("operator", "add", name, role, "--directory", directory)
+    cluster.leader().muster("user", "add", name, role, "--directory", directory)
     files = os.path.join(directory, f"{name}.crt"), os.path.join(directory, f"{name}.key")
     for node in cluster.running():
         wait_for(f"{node.name} knows {name}", lambda node=node: ask_from_afar(node, *files)[0] == 0, 60)
@@ -53,4 +53,4 @@ def operator_files(cluster, name, role):
 
 def ask_from_afar(node: Node, certificate: str, key: str) -> tuple[int, str, str]:
     return node.world.muster(node, "--address", node.settings["rpc_listen"], "--certificate", certificate,
-                             "--key", key, "operator", "list")
+                             "--key", key, "user", "list")

@@ -17,4 +17,4 @@ def crc32c(data: bytes) -> bytes:
 
 def token_bytes(token: str) -> bytes:
     """Of a join token: its id is the first 8, and its secret the next 32."""
-    return base64.urlsafe_b64decode(token[len("muster1."):] + "==")
+    return base64.urlsafe_b64decode(token[len("muster2."):] + "==")

@@ -93,9 +93,8 @@ class Program:
         self.tests = set(re.findall(r"Test +#\d+: (\S+)", output_of("ctest", "--test-dir", str(build), "-N")))
         self.commands = set(re.findall(r"^  muster ((?:[a-z\d-]+ ?)+)", output_of(self.muster, "help", "all"), re.M))
         self.commands = {command.strip() for command in self.commands} | {"help"}
-        aliases = (pathlib.Path(__file__).resolve().parents[2] / "client/muster/cli/cli_aliases.c").read_text()
-        self.commands |= {old + command[len(new):] for old, new in re.findall(r'{"(.+)", "(.+)"}', aliases)
-                          for command in self.commands if command.startswith(new)}
+        self.commands |= {command.replace("backup", "snapshot", 1) for command in self.commands
+                          if command.startswith("backup")}
         self.options = functools.cache(lambda command: output_of(self.muster, *command.split(), "--help"))
 
     def bad_tests(self, text: str) -> Iterator[str]:
@@ -142,7 +141,8 @@ def main() -> int:
         text = page.read_text()
         found = [*bad_links(page, text), *bad_paths(tree, text)]
         if program is not None:
-            found += [*program.bad_tests(text), *program.bad_commands(text)]
+            # The changelog also names commands that have gone.
+            found += [*program.bad_tests(text), *(() if page.name == "CHANGELOG.md" else program.bad_commands(text))]
         for complaint in found:
             print(f"{page.relative_to(tree)} {complaint}", file=sys.stderr)
         complaints += len(found)

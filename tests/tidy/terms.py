@@ -17,7 +17,7 @@ RETIRED = {
     r"may fail|can lose": "tolerates N failures",
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
-    r"muster (snapshot|dictionary|proxy)\b": "muster backup, blocklist or sso",
+    r"muster snapshot\b": "muster backup",
 }
 RETIRED_JAPANESE = {
     r"辞書|ディクショナリー": "ディクショナリ",
@@ -85,7 +85,7 @@ def unworded(commands: str, audit: str) -> Iterator[str]:
 
 
 def can_fail() -> bool:
-    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine", "muster proxy status");')
+    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine", "muster snapshot save");')
     wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
     rows = "ROW(COMMAND_A, 1, a, 1, ORDER, TEXT, name) ROW(COMMAND_B, 2, b, 1, FACT, NONE, -)"
     row = ("a(b)\n  en: The cloud is down\n  en help: Save a snapshot.\n  ja: スナップショット\n"

@@ -393,7 +393,7 @@ test('a node has joined only when it is a member, also if a removed node had its
     };
     Object.assign(node, { name: 'mx9', standing: 'removed' });
     await page.reload();
-    await page.route('**/cluster.token.create', route => route.fulfill({ json: { token: 'muster1.x' } }), { times: 1 });
+    await page.route('**/cluster.token.create', route => route.fulfill({ json: { token: 'muster2.x' } }), { times: 1 });
     await page.getByRole('button', { name: 'Add a node' }).click();
     await page.getByLabel('Node name').fill('mx9');
     await inDialog(page, 'Create join command').click();

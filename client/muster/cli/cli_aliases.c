@@ -1,5 +1,5 @@
 /*
- * The tables of former names and of synonyms.
+ * The table of synonyms.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,24 +11,6 @@
 #include "cli.h"
 
 #define WORDS_SIZE 64
-
-/* tests/tidy/documents.py reads these rows. */
-static const struct {
-    const char *former;
-    const char *present;
-} aliases[] = {
-    {"operator", "user"},
-    {"snapshot", "backup"},
-    {"dictionary", "blocklist"},
-    {"proxy", "sso"},
-    {"case new", "case create"},
-    {"node saved discard", "node saved delete"},
-    {"appliance add", "appliance login add"},
-    {"appliance access", "appliance login list"},
-    {"appliance check", "appliance login check"},
-    {"appliance accept", "appliance login accept"},
-    {"appliance remove", "appliance login remove"},
-};
 
 static const char *const synonyms[][2] = {
     {"--check", "--dry-run"},
@@ -65,10 +47,8 @@ static const struct cli_command *find_by_synonym(const char *words)
 
 void cli_alias_resolve(char *words, size_t size)
 {
-    for (size_t i = 0; i < sizeof aliases / sizeof aliases[0]; i++) {
-        if (strcmp(words, aliases[i].former) == 0) {
-            (void)snprintf(words, size, "%s", aliases[i].present);
-        }
+    if (strcmp(words, "snapshot") == 0) {
+        (void)snprintf(words, size, "backup");
     }
     const struct cli_command *command = find_by_synonym(words);
     if (command != NULL) {

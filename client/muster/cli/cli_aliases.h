@@ -1,8 +1,8 @@
 /*
  * Other words for commands and options. They work, and no help lists them.
  *
- * Former names keep working. And there are synonyms: --check and --dry-run, add and create, remove and
- * delete. Each stands for the other, unless that is a command of its own, or the command has
+ * `snapshot` stands for `backup`. The synonyms are --check and --dry-run, add and create, remove
+ * and delete. Each stands for the other, unless that is a command of its own, or the command has
  * `has_exact_verb`.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -12,8 +12,8 @@
 
 #include <stddef.h>
 
-/* If `words` are a former name of a command or a group, or a command with the synonym of its verb,
- * replace them by the present name. */
+/* If `words` are "snapshot", or a command with the synonym of its verb, replace them by the name
+ * that the help lists. */
 void cli_alias_resolve(char *words, size_t size);
 
 /* Of a verb or an option; NULL if it has none. */

@@ -157,7 +157,7 @@ static _Noreturn void print_help(const char *words, bool is_overview)
     exit(0);
 }
 
-/* Of whatever version: "muster1.", "muster2.". */
+/* Of whatever version, such as "muster2.". */
 static bool is_join_token(const char *word)
 {
     size_t family_size = strlen("muster");

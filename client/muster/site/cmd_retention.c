@@ -225,10 +225,6 @@ static int show_retention(struct cli *cli, const void *result, bool compact)
         (void)printf("archive  records stay until it has them, and searches continue in it\n");
     }
     cmd_print_plans(cli, retention, stdout);
-    if (retention->waits_until_ms != 0) {
-        (void)printf("The clock has jumped: nothing is deleted for its age until %s.\n",
-                     output_time(retention->waits_until_ms, text));
-    }
     return exit_code;
 }
 

@@ -43,7 +43,7 @@ struct rpc_appliance {
     uint64_t lines_not_understood;
     /* rpc_silent_log */
     struct codec_list silent_logs;
-    /* The name that `muster appliance add` gave it; empty if it has none. */
+    /* The name that `muster appliance login add` gave it; empty if it has none. */
     struct slice entry;
     /* rpc_silent_log, although these are not silent: the running feeds that brought its logs in the last day. */
     struct codec_list feeds;

@@ -67,7 +67,7 @@ def who(cluster, world):
     lines = listed(leader, "--method", "export_pause")["lines"]
     check([line["origin"] for line in lines] == [f"local on {name}" for name in (leader.name, leader.name, node.name)],
           f"from where: {lines}")
-    leader.muster("operator", "add", "vera", "viewer", "--directory", world.directory)
+    leader.muster("user", "add", "vera", "viewer", "--directory", world.directory)
     files = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
     before = verified(leader)["lines"]
     for _ in range(2):

@@ -191,7 +191,7 @@ def test_names_passwords_and_roles(node: Node, slapd: Slapd) -> None:
     for password, is_right in (("", False), ("wrong", False), (secret_of("ada"), True)):
         result = answer(node, "session.confirm", {"session": sign_in(node, "ada")["session"], "password": password})
         check_equal(f"confirming with '{password}': {result}", "error" not in result, is_right)
-    node.muster("operator", "add", "certified", "admin", "--directory", node.directory)
+    node.muster("user", "add", "certified", "admin", "--directory", node.directory)
     result = answer(node, "operator.password", {"session": sign_in(node, "certified")["session"], "name": "certified",
                                                 "password": "a new one for the local admin"})
     check("in the directory" in result.get("error", ""), f"the password of a local namesake: {result}")

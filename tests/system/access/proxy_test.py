@@ -26,7 +26,7 @@ def secret(node: Node, address: str) -> str:
     """Enables single sign-on."""
     make_people(node)
     check_equal("before it is enabled", Proxied(address, "", "ann", "soc").role(), 403)
-    return wait_for("it is enabled", lambda: node.muster("proxy", "enable", "--operators", "soc", "--viewers",
+    return wait_for("it is enabled", lambda: node.muster("sso", "enable", "--operators", "soc", "--viewers",
                                                          "readers", "--helpdesk", "desk"), 30, (Failure,)).strip()
 
 
@@ -47,7 +47,7 @@ def test_groups_give_roles(node: Node, address: str, secret: str) -> None:
     check_equal("the audit log", (line["actor"], line["origin"]), ("operator otto (proxy)", "203.0.113.9, web on a"))
     check_equal("one sign-in", [one["target"] for one in node.call("access.list", {"actor": "otto"})["entries"]
                                 if one["action"] == "sign-in"], ["account:proxy"])
-    node.muster("operator", "add", "otto", "admin", "--directory", node.directory)
+    node.muster("user", "add", "otto", "admin", "--directory", node.directory)
     otto.call("export.pause")
     check_equal("a local namesake", node.call("audit.list", {"method": "export_pause"})["lines"][0]["actor"],
                 "operator otto (proxy)")
@@ -57,12 +57,12 @@ def test_deleting_held_mail_must_be_allowed(node: Node, address: str, secret: st
     otto, vera = Proxied(address, secret, "otto", "soc"), Proxied(address, secret, "vic", "readers")
     token = new_script(node, address, "soar", "operator")
     for options, wanted in ([], 403), (["--allow-delete"], 400), ([], 403):
-        node.muster("proxy", "enable", "--operators", "soc", "--viewers", "readers", *options)
+        node.muster("sso", "enable", "--operators", "soc", "--viewers", "readers", *options)
         for method in "quarantine.delete", "remedy.delete":
             check_equal(f"{method} of nothing, with {options}",
                         [one.call(method, {})[0] for one in (otto, vera, token)], [wanted, 403, 403])
         check_equal("deleting a case", otto.call("case.remove", {"case": "1"})[0], 403)
-    said = node.world.muster(node, "proxy", "enable", "--allow-delete")[2]
+    said = node.world.muster(node, "sso", "enable", "--allow-delete")[2]
     check("give the groups again" in said, f"the flag alone would erase the groups: {said}")
     check("allow-delete operators=soc" in node.muster("audit", "list"), "the audit log lacks the permission")
 
@@ -126,15 +126,15 @@ def test_many_connections_of_one_proxy(address: str, secret: str) -> None:
 
 
 def test_changed_settings_count_at_once(node: Node, address: str, secret: str) -> None:
-    node.muster("proxy", "enable", "--admins", "soc", expect=2)
+    node.muster("sso", "enable", "--admins", "soc", expect=2)
     ann = Proxied(address, secret, "ann", "soc")
     check_equal("before the change", ann.role(), "operator")
-    check_equal("no second secret", node.muster("proxy", "enable", "--viewers", "soc"), "")
+    check_equal("no second secret", node.muster("sso", "enable", "--viewers", "soc"), "")
     check_equal("other groups count at once", ann.role(), "viewer")
-    check(secret not in node.muster("proxy", "status", "-o", "json") + node.muster("audit", "list"), "the secret")
-    node.muster("proxy", "disable", "--yes")
+    check(secret not in node.muster("sso", "status", "-o", "json") + node.muster("audit", "list"), "the secret")
+    node.muster("sso", "disable", "--yes")
     check_equal("after it is disabled", ann.role(), 403)
-    check(node.muster("proxy", "enable", "--viewers", "soc").strip() != secret, "a new secret")
+    check(node.muster("sso", "enable", "--viewers", "soc").strip() != secret, "a new secret")
     check_equal("the old one", ann.role(), 403)
 
 
@@ -178,7 +178,7 @@ def test_a_link_of_another_site_downloads_nothing(node: Node, address: str, secr
 
 
 def test_the_address_for_signing_out(node: Node, address: str, secret: str) -> None:
-    node.muster("proxy", "enable", "--viewers", "soc", "--sign-out", "javascript:void(0)", expect=2)
-    node.muster("proxy", "enable", "--viewers", "soc", "--sign-out", "/bye")
+    node.muster("sso", "enable", "--viewers", "soc", "--sign-out", "javascript:void(0)", expect=2)
+    node.muster("sso", "enable", "--viewers", "soc", "--sign-out", "/bye")
     session = Proxied(address, secret, "ann", "soc").ask("GET", "/api/v1/session")[2]
     check_equal("in the session", session["sign_out"], "/bye")

@@ -103,7 +103,7 @@ def test_use_on_a_follower_is_known_everywhere(world: World) -> None:
 
 
 def test_restored_users_and_secrets_wait_for_the_resume(world: World, cloud: Cloud, node: Node, script: Script) -> None:
-    secret = node.muster("proxy", "enable", "--viewers", "soc").strip()
+    secret = node.muster("sso", "enable", "--viewers", "soc").strip()
     make_people(node)
     node.muster("user", "add", "logs", "feed", "--directory", node.directory)
     path, key = f"{world.directory}/backup", f"{world.directory}/key"

@@ -250,8 +250,8 @@ def check_roles(cluster: Cluster) -> None:
     node = cluster.leader()
     browser = begin(cluster.world, node)
     for role, expected in (("helpdesk", [403] * 5), ("viewer", [200, 200, 200, 403, 403])):
-        node.muster("operator", "add", role, role, "--directory", node.directory)
-        node.muster("operator", "password", role, "--password-file", "-", secret=password_of(role))
+        node.muster("user", "add", role, role, "--directory", node.directory)
+        node.muster("user", "password", role, "--password-file", "-", secret=password_of(role))
         browser.sign_in(role)
         calls = (("alert.list", {}), ("alert.show", {"number": 1}), ("watch.list", {}), ("alert.done", {"number": 1}),
                  ("alert.read", {"number": 1}))

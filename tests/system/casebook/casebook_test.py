@@ -79,7 +79,7 @@ def refusals(cluster, world, number):
     check("--title" in leader.muster("case", "edit", number, expect=USAGE), "nothing to edit")
     text = leader.muster("case", "note", "99", "x", expect=REFUSED)
     check("There is no such case" in text and "muster case list" in text, text)
-    leader.muster("operator", "add", "vera", "viewer", "--directory", world.directory)
+    leader.muster("user", "add", "vera", "viewer", "--directory", world.directory)
     certificate = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
     vera = ["--address", leader.settings["rpc_listen"],
             "--certificate", certificate[0], "--key", certificate[1], "case"]

@@ -172,9 +172,14 @@ class Admission:
         imposter = Imposter(self.world)
         address = imposter.address.encode()
 
+        def member(where):
+            """With the key that the true token gives for this address, if it gives one."""
+            named = bytes([len(where)]) + where
+            return named + token[88:].partition(named)[2][:32].ljust(32, b"\0")
+
         def forge(cluster_id, *addresses):
-            body = token[:72] + cluster_id + b"".join(bytes([len(where)]) + where for where in addresses)
-            return "muster1." + base64.urlsafe_b64encode(body + crc32c(body)).decode().rstrip("=")
+            body = token[:72] + cluster_id + b"".join(map(member, addresses))
+            return "muster2." + base64.urlsafe_b64encode(body + crc32c(body)).decode().rstrip("=")
         check_equal("the cluster's id in its token", token[72:88].hex(), self.cluster_id)
         gone = f"127.0.0.1:{self.world.free_port()}".encode()
         for count, addresses in enumerate(((address,), (address, gone), (gone, address)), 1):
@@ -382,7 +387,7 @@ class Admission:
         self.settle(node)
         (life,) = wait_for("its life is looked at", lambda: [
             one for one in node.call("node.saved.list").get("lives", []) if one["state"] == "kept"], 30, PASSING)
-        node.muster("node", "saved", "discard", life["lineage"], "--yes")
+        node.muster("node", "saved", "delete", life["lineage"], "--yes")
         wait_for("its folder is gone", lambda: not os.path.exists(life["folder"]))
         check_equal("in the cluster", self.found("OWN-G", 1), [])
         return node

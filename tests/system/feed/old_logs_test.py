@@ -234,7 +234,7 @@ def test_an_import_knows_the_gateways_of_setup(world: World, node: Node) -> None
 
 def test_a_feed_role_is_asked_only_for_a_missing_zone(world: World, node: Node) -> None:
     folder = pathlib.Path(world.directory)
-    node.muster("operator", "add", "feeder", "feed", "--directory", str(folder))
+    node.muster("user", "add", "feeder", "feed", "--directory", str(folder))
     login = ["--address", node.settings["rpc_listen"],
              "--certificate", str(folder / "feeder.crt"), "--key", str(folder / "feeder.key")]
     log = write(folder / "log", "".join(f"{time.ctime(NOON_S)} Info: {text}\n" for text in bare_lines(9006)))

@@ -40,7 +40,7 @@ class Site:
         self.cluster, self.world = cluster, cluster.world
         self.folder = pathlib.Path(self.world.directory)
         wait_for("the cluster has level 3", lambda: cluster.leader().status(stale=False)["level"] >= 3, ignore=PASSING)
-        cluster.leader().muster("operator", "add", "feeder", "feed", "--directory", str(self.folder))
+        cluster.leader().muster("user", "add", "feeder", "feed", "--directory", str(self.folder))
         self.files = ["--certificate", str(self.folder / "feeder.crt"), "--key", str(self.folder / "feeder.key")]
 
     def start_feed(self, name: str, *options: str) -> Service:
@@ -69,7 +69,7 @@ def role(site: Site) -> None:
             check_equal(f"a search as a feed: {said}", code, NOT_AUTHORISED)
             return "has feed" in said
         wait_for(f"{node.name} knows the feed", refusal)
-    code, _, said = site.world.muster(site.cluster.leader(), "operator", "password", "feeder", "--password-file", "-",
+    code, _, said = site.world.muster(site.cluster.leader(), "user", "password", "feeder", "--password-file", "-",
                                       secret="a long enough password")
     check(code != 0, f"a feed was given a password: {said}")
 

@@ -98,23 +98,15 @@ def test_help_and_former_names(c: Checker) -> None:
     check(len(overview.splitlines()) < 24, f"the help does not fit a terminal: {overview}")
     examples, tasks = overview.split("\n\n")[1:3]
     check_equal("it begins with examples", first_words(examples)[:2], ["status", "records"])
-    listed = c.run("all commands", ["help", "all"], not_out=["muster operator", "muster appliance add"]).stdout
+    listed = c.run("all commands", ["help", "all"], not_out=["muster snapshot"]).stdout
     check_equal("the option", c.run("--help", ["--help"]).stdout, overview)
     check_equal("each group once", sorted(word for line in tasks.splitlines()[1:] for word in line[16:].split()),
                 sorted(set(first_words(listed))))
-    for former, present in (("operator add", "user add"), ("operator password", "user password"),
-                            ("appliance access", "appliance login list"), ("appliance add", "appliance login add"),
-                            ("appliance remove", "appliance login remove")):
-        c.run(former, [*former.split(), "--help"], out=[f"Usage: muster {present} "])
-    for former, present, verbs in (("snapshot", "backup", "save status verify restore copy copied"),
-                                   ("dictionary", "blocklist", "add remove show"),
-                                   ("proxy", "sso", "enable status disable")):
-        check_equal(f"{former} in the help", f"muster {former}" in listed, False)
-        c.run(f"help {former}", ["help", former], out=[f"  muster {present} {verb}" for verb in verbs.split()])
-        for verb in verbs.split():
-            c.run(f"{former} {verb}", [former, verb, "--help"], out=[f"Usage: muster {present} {verb} "])
-    for name in ("sso", "proxy"):
-        c.run(f"{name} disable", [name, "disable", "--yes"], answers={"proxy.disable": DONE})
-        check_equal("what it calls", c.node.seen[-1][0], "proxy.disable")
-    c.run("a former name", ["operator", "remove", "eve", "--yes"], answers={"operator.remove": DONE})
+    verbs = "save status verify restore copy copied".split()
+    c.run("help snapshot", ["help", "snapshot"], out=[f"  muster backup {verb}" for verb in verbs])
+    for verb in verbs:
+        c.run(f"snapshot {verb}", ["snapshot", verb, "--help"], out=[f"Usage: muster backup {verb} "])
+    c.run("sso disable", ["sso", "disable", "--yes"], answers={"proxy.disable": DONE})
+    check_equal("what it calls", c.node.seen[-1][0], "proxy.disable")
+    c.run("user remove", ["user", "remove", "eve", "--yes"], answers={"operator.remove": DONE})
     check_equal("what it calls", c.node.seen[-1][0], "operator.remove")

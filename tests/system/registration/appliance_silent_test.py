@@ -20,7 +20,7 @@ def add_all(node: Node, healthy: Appliance, port: int) -> None:
     healthy.add_rest(node, "--host", healthy.endpoint("ssh"), "--host-key", host_key, "--cluster", "site",
                      "--machine", "healthy")
     healthy.state(user_key=node.call("appliance.access")["public_key"])
-    node.muster("appliance", "check", healthy.name)
+    node.muster("appliance", "login", "check", healthy.name)
     for i, name in enumerate(SILENT):
         node.call("appliance.add", {"name": name, "serial": name, "ssh": f"127.0.0.1:{port}", "host_key": host_key,
                                     "rest_url": f"https://127.0.0.1:{port}", "certificate": certificate,

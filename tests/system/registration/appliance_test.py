@@ -97,7 +97,8 @@ class Site:
         contains(first.add(a, "--yes", expect=EXIT_REFUSED), "--replace")
         check_equal("logins while adding", first.state()["keys_offered"], 0)
         check(first.check(a, "unreachable")["entry"]["stopped"], "a refused key stops the logins")
-        contains(a.muster("appliance", "check", first.name, expect=EXITS["unreachable"]), "give the user the key")
+        contains(a.muster("appliance", "login", "check", first.name, expect=EXITS["unreachable"]),
+                 "give the user the key")
         contains(first.add_rest(a, "--replace", expect=EXIT_USAGE), "Without --host", "--yes")
 
         first.state(hangs_up=True)
@@ -151,7 +152,7 @@ class Site:
         first.state(registration="registered")
         second.state(registration="registered")
         contains(a.muster("registration", "register", "--yes", expect=EXIT_REFUSED), "[second_registration]")
-        a.muster("appliance", "accept", second.name, "--reason", "smart licensing")
+        a.muster("appliance", "login", "accept", second.name, "--reason", "smart licensing")
         a.muster("registration", "register", "--yes")
         check_equal("the registration", self.cluster.registration()["verified"], "proven")
         check_equal("problems with what was accepted", [one for one in self.problems() if "esa-d" in str(one)], [])
@@ -205,8 +206,8 @@ class Site:
         self.first.state(callers=[], notes_callers=True)
         for node, verb in zip(self.cluster.followers(), ("add", "remove")):
             check_equal("the REST API", self.first.check(node, "off")["entry"]["rest"], "ok")
-            node.muster("dictionary", verb, "evil.example", "--reason", "why", "--yes")
-            node.muster("dictionary", "show", self.first.name)
+            node.muster("blocklist", verb, "evil.example", "--reason", "why", "--yes")
+            node.muster("blocklist", "show", self.first.name)
             node.muster("quarantine", "search", "spam")
         connections = self.first.state()["connections"]
         wait_for("a round of looks", lambda: self.first.state()["connections"] > connections)
@@ -221,7 +222,7 @@ class Site:
         self.first.state(requests=[], quarantined=[
             {"quarantine": "", "mid": 7, "sender": "a@evil.example", "recipients": [], "subject": "",
              "received": int(time.time()) - 600}])
-        for action in (("dictionary", "add", "evil.example"), ("dictionary", "remove", "evil.example"),
+        for action in (("blocklist", "add", "evil.example"), ("blocklist", "remove", "evil.example"),
                        *(("quarantine", verb, "spam", self.first.name, "7") for verb in ("release", "delete"))):
             contains(node.muster(*far, *action, "--reason", "why", "--yes", expect=EXIT_NOT_AUTHORISED), "respond_role")
         check_equal("changes", [one for one in self.first.state()["requests"] if not one.startswith("GET")], [])
@@ -310,7 +311,7 @@ class Site:
         for node in self.cluster.nodes:
             check_equal(f"the key in the files of {node.name}", list(search.of_tree(node.directory)), [])
         for appliance in (self.first, self.second):
-            self.b.muster("appliance", "remove", appliance.name, "--yes")
+            self.b.muster("appliance", "login", "remove", appliance.name, "--yes")
         check("public_key" not in self.cluster.call("appliance.access"), "the key goes with the last appliance")
 
 

@@ -22,14 +22,15 @@ def start_server(world: World, serial: str = "auto") -> Node:
 
 def add_gateway(server: Node, name: str) -> Appliance:
     gateway = Appliance(server.world, name, f"564D-{name.upper()}")
-    server.muster("appliance", "add", name, "--host", gateway.endpoint("ssh"), "--serial", gateway.serial, "--yes")
+    server.muster("appliance", "login", "add", name, "--host", gateway.endpoint("ssh"), "--serial", gateway.serial,
+                  "--yes")
     gateway.state(user_key=server.call("appliance.access")["public_key"])
     return gateway
 
 
 def change(server: Node, gateway: Appliance, registration: str) -> None:
     gateway.state(registration=registration)
-    server.muster("appliance", "check", gateway.name, expect=EXITS[registration])
+    server.muster("appliance", "login", "check", gateway.name, expect=EXITS[registration])
 
 
 def register(server: Node, name: str = "", expect: int = 0) -> str:
@@ -80,7 +81,7 @@ def test_the_registration_follows_the_gateway(world: World) -> None:
     check_said(server, "registered", "mx1")
 
     change(server, first, "not_registered")
-    server.muster("appliance", "remove", "mx1", "--yes")
+    server.muster("appliance", "login", "remove", "mx1", "--yes")
     check_said(server, "enabled", first.serial, f"registration_gone:{first.serial}")
     server.muster("registration", "deregister", "--yes")
     check_said(server, "enabled", "")
@@ -105,8 +106,8 @@ def test_the_administrator_overrules_an_unproven_menu(world: World) -> None:
     gateway.state(verbs=["ENABLE", "FETCHCERTIFICATE"])
     contains(register(server, "mx1", EXIT_REFUSED), "[seen_unregistered]", "login accept")
     check_said(server, "enabled", "mx1", "registration_gone:mx1")
-    server.muster("appliance", "accept", "mx1", "--reason", "its page says registered")
-    server.muster("appliance", "check", "mx1")
+    server.muster("appliance", "login", "accept", "mx1", "--reason", "its page says registered")
+    server.muster("appliance", "login", "check", "mx1")
     check_said(server, "registered", "mx1")
     contains(server.muster("appliance", "login", "list"), "off (seen, unproven)", "its page says registered")
     server.muster("registration", "deregister", "--yes")
@@ -115,14 +116,15 @@ def test_the_administrator_overrules_an_unproven_menu(world: World) -> None:
 
     gateway.state(verbs=[])
     contains(server.muster("registration", "deregister", "--yes", expect=EXIT_REFUSED), "stops seeing")
-    server.muster("appliance", "accept", "mx1", "--reason", "its page says deregistered")
+    server.muster("appliance", "login", "accept", "mx1", "--reason", "its page says deregistered")
     server.muster("registration", "deregister", "--yes")
     check_said(server, "enabled", "")
     check_join_refused("[seen_registered]")
 
     register(server, "mx1")  # This confirms a change that muster saw, which proves the menu.
     change(server, gateway, "off")
-    contains(server.muster("appliance", "accept", "mx1", "--reason", "no", expect=EXIT_REFUSED), "nothing to accept")
+    contains(server.muster("appliance", "login", "accept", "mx1", "--reason", "no", expect=EXIT_REFUSED),
+             "nothing to accept")
 
 
 def test_a_gateway_that_only_sends_logs(world: World) -> None:
@@ -177,10 +179,10 @@ def test_a_script_at_the_previous_level(world: World) -> None:
     change(server, add_gateway(server, "mx1"), "registered")
     check_said(server, "enabled", "", "unrecorded_registration:mx1")
     said = server.muster("status") + server.muster("registration", "status")
-    server.muster("appliance", "accept", "mx1", "--reason", "it is the only one")
+    server.muster("appliance", "login", "accept", "mx1", "--reason", "it is the only one")
     said += register_unnamed(server) + server.muster("status")
     check("--appliance" not in said, f"advice that this level refuses: {said}")
-    server.muster("appliance", "remove", "mx1", "--yes")
+    server.muster("appliance", "login", "remove", "mx1", "--yes")
     check_said(server, "registered", server.name, "registration_misplaced")
 
 
@@ -201,10 +203,10 @@ def test_a_second_registration_outlasts_its_login(world: World) -> None:
     register(server)
     change(server, removed, "registered")
     change(server, replaced, "registered")
-    server.muster("appliance", "remove", "mx1", "--yes")
-    server.muster("appliance", "remove", "mx2", "--yes")
-    server.muster("appliance", "add", "mx3", "--host", replaced.endpoint("ssh"), "--serial", "OTHER", "--replace",
-                  "--yes")
+    server.muster("appliance", "login", "remove", "mx1", "--yes")
+    server.muster("appliance", "login", "remove", "mx2", "--yes")
+    server.muster("appliance", "login", "add", "mx3", "--host", replaced.endpoint("ssh"), "--serial", "OTHER",
+                  "--replace", "--yes")
     check_said(server, "registered", own.serial, *(f"leftover:appliance {one.serial}" for one in (removed, replaced)))
 
 
@@ -215,7 +217,7 @@ def test_what_the_previous_release_recorded_for_a_server(world: World, serial: s
     server = start_server(world, serial)
     gateway = add_gateway(server, "mx1")
     change(server, gateway, "registered")
-    server.muster("appliance", "accept", "mx1", "--reason", "it is the only one")
+    server.muster("appliance", "login", "accept", "mx1", "--reason", "it is the only one")
     register(server)
 
     world.build = current

@@ -81,7 +81,7 @@ def test_damage_is_named_and_healed(nights: Nights) -> None:
     contains(nights.verify(second, ERROR), shared.hex(), pack.name, first.name, second.name)
     contains(nights.run("snapshot", "status", first, expect=ERROR).stderr, "muster backup save FOLDER")
     check_equal("the states", set(nights.states().values()), {"damaged"})
-    contains(nights.save("--check-all"), "1 damaged piece.")
+    contains(nights.save(), "1 damaged piece.")
     check_equal("the states", set(nights.states().values()), {"good"})
     nights.verify_all()
     check("damaged" not in nights.save(), "healed damage is reported again")

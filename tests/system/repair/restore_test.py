@@ -22,7 +22,7 @@ BACKLOG = 30
 OLD_MAIL = 600
 SETTINGS = (f"export_pending {BACKLOG + OLD_MAIL}", "export_omitted nothing", "mail_days 14", "appliances esa1",
             "users former", "api_tokens soar", "watches payroll")
-LISTING = ("dictionary", "add", "bad@evil.example", "--reason", "phishing", "--yes")
+LISTING = ("blocklist", "add", "bad@evil.example", "--reason", "phishing", "--yes")
 
 
 def topics(node: Node) -> set[str]:
@@ -36,7 +36,7 @@ def save(cluster: Cluster, gateway: Appliance) -> tuple[str, str]:
     node.muster("watch", "add", "payroll", "subject:payroll")
     node.muster("export", "pause")
     node.muster("retention", "set", "mail", "14", "--yes")
-    node.muster("operator", "add", "former", "viewer", "--directory", node.directory)
+    node.muster("user", "add", "former", "viewer", "--directory", node.directory)
     node.muster("api", "token", "create", "soar", "viewer")
     gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
     gateway.add_rest(node)

@@ -43,7 +43,7 @@ def add(node: Node, appliance: Appliance, name: str, *options: str) -> None:
     appliance.add_rest(node, "--host", appliance.endpoint("ssh"), "--host-key", appliance.endpoint("host_key"),
                        *options)
     appliance.state(user_key=node.call("appliance.access")["public_key"])
-    node.muster("appliance", "check", name)
+    node.muster("appliance", "login", "check", name)
 
 
 def quarantine_at(*gateways: Appliance) -> None:
@@ -72,7 +72,7 @@ def replaced_while_asking(world: World, node: Node, meant: Appliance, other: App
         while b"[yes/no]" not in said:
             check(bool(more := os.read(tool.stderr.fileno(), 4096)), f"the tool did not ask: {said!r}")
             said += more
-        node.muster("appliance", "remove", "esa", "--yes")
+        node.muster("appliance", "login", "remove", "esa", "--yes")
         other.add_rest(node)
         keys.write(b"yes\n")
         said = tool.communicate()[1]
@@ -131,7 +131,7 @@ def removed_while_listing(node: Node, gateway: Appliance) -> None:
     with ThreadPoolExecutor(1) as pool:
         asked = pool.submit(node.call_once, "dictionary.add", LISTING, 60)
         wait_for("the dictionary is read", lambda: gateway.state()["held"])
-        node.muster("appliance", "remove", gateway.name, "--yes")
+        node.muster("appliance", "login", "remove", gateway.name, "--yes")
         gateway.state(hold_at="")
         answer = asked.result()
     check_equal("calls after the removal", gateway.state()["requests"][2:], [])
@@ -160,9 +160,9 @@ def test_blank_reasons_are_refused(gateway: Appliance, node: Node) -> None:
     quarantine_at(gateway)
     add(node, gateway, "esa")
     gateway.state(registration="registered")
-    node.muster("appliance", "check", "esa", expect=EXIT_REFUSED)
+    node.muster("appliance", "login", "check", "esa", expect=EXIT_REFUSED)
     gateway.state(registration="not_registered")
-    for command in (("appliance", "accept", "esa"), ("dictionary", "add", "blank.example", "--yes"),
+    for command in (("appliance", "login", "accept", "esa"), ("blocklist", "add", "blank.example", "--yes"),
                     (*DELETE[:-2], "--yes")):
         said = node.muster(*command, "--reason", " \t", expect=EXIT_USAGE)
         check("reason" in said, f"{command}: {said}")
@@ -173,16 +173,16 @@ def test_an_echoed_password_is_not_stored(gateway: Appliance, node: Node) -> Non
     password = 'a "long" \N{POUND SIGN} one'
     gateway.add_rest(node, "--yes", password=password)
     gateway.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {password}"}}))
-    node.muster("appliance", "check", gateway.name, "--rest", expect=EXIT_UNREACHABLE)
+    node.muster("appliance", "login", "check", gateway.name, "--rest", expect=EXIT_UNREACHABLE)
     check_equal("the stored error", node.call("appliance.access")["entries"][0]["rest_error"], "it answered HTTP 403")
 
 
 def test_changed_pins_are_told(gateway: Appliance, node: Node) -> None:
     """An administrator who replaces an entry is told if that pins another key."""
     def replace() -> str:
-        return node.world.muster(node, "appliance", "add", gateway.name, "--serial", gateway.serial, "--replace",
+        return node.world.muster(node, "appliance", "login", "add", gateway.name, "--serial", gateway.serial,
                                  "--host", gateway.endpoint("ssh"), "--rest-url", gateway.endpoint("rest"), "--yes",
-                                 "--password-file", "-", secret=PASSWORD)[2]
+                                 "--replace", "--password-file", "-", secret=PASSWORD)[2]
     add(node, gateway, "esa")
     check_equal("warnings of the same keys", replace(), "")
     gateway.state(host_key="second", rest_certificate="second")
@@ -264,6 +264,6 @@ def test_ssh_tries_the_second_address(own_mounts: None, world: World, appliance:
         file.write("::1 localhost\n127.0.0.1 localhost\n")
     run("mount", "--bind", hosts, "/etc/hosts")
     world.cleanups.append(lambda: run("umount", "/etc/hosts"))
-    node.muster("appliance", "add", appliance.name, "--serial", appliance.serial, "--replace", "--yes",
+    node.muster("appliance", "login", "add", appliance.name, "--serial", appliance.serial, "--replace", "--yes",
                 "--host", appliance.endpoint("ssh").replace("127.0.0.1", "localhost"))
-    node.muster("appliance", "check", appliance.name)
+    node.muster("appliance", "login", "check", appliance.name)

@@ -84,7 +84,7 @@ class Access:
         self.a.muster("cluster", "init", "office")
 
     def check(self, expected: str) -> dict[str, Any]:
-        text = self.a.muster("appliance", "check", self.appliance.name, "--rest", "-o", "json",
+        text = self.a.muster("appliance", "login", "check", self.appliance.name, "--rest", "-o", "json",
                              expect=0 if expected == "ok" else EXIT_UNREACHABLE)
         answer = json.JSONDecoder().raw_decode(text)[0]
         check_equal(f"the REST API in {answer}", answer["entry"]["rest"], expected)
@@ -118,7 +118,7 @@ class Access:
         self.state(tracks=True)
         self.check("ok")
 
-        contains(a.muster("appliance", "check", appliance.name, expect=EXIT_REFUSED), "no SSH")
+        contains(a.muster("appliance", "login", "check", appliance.name, expect=EXIT_REFUSED), "no SSH")
         check_equal("problems", [topic for topic in self.problems() if topic.startswith("appliance")], [])
         self.cluster.join(self.b)
         contains(a.muster("audit", "list", "--method", "member_admit"), "on the administrator's word")
@@ -141,9 +141,10 @@ class Access:
 
     def watching(self) -> None:
         """The entry "clock" shows that rounds go on."""
-        self.a.muster("appliance", "add", "clock", "--serial", "S2", "--host", self.appliance.endpoint("ssh"), "--yes")
+        self.a.muster("appliance", "login", "add", "clock", "--serial", "S2",
+                      "--host", self.appliance.endpoint("ssh"), "--yes")
         self.state(user_key=self.cluster.call("appliance.access")["public_key"])
-        self.a.muster("appliance", "check", "clock", expect=EXIT_UNREACHABLE)
+        self.a.muster("appliance", "login", "check", "clock", expect=EXIT_UNREACHABLE)
         self.a.stop()
         self.a.settings["appliance_look_s"] = 1
         self.a.start()

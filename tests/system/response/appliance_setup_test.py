@@ -89,7 +89,7 @@ class Site:
 
     def needs(self, expect: int, name: str = "esa") -> dict[str, str]:
         """Those that are not ok."""
-        needs = self.told("appliance", "check", name, "--rest", "--exit-code", expect=expect)["needs"]
+        needs = self.told("appliance", "login", "check", name, "--rest", "--exit-code", expect=expect)["needs"]
         return {one["name"]: f"{one['state']}: {one['detail']}" for one in needs if one["state"] != "ok"}
 
     def problem(self) -> str:
@@ -106,38 +106,38 @@ def test_a_term_finds_each_spelling_of_its_link(site: Site) -> None:
     site.reset()
     for spellings, others in LINKS:
         for given in spellings:
-            site.muster("dictionary", "add", given, *ACT)
+            site.muster("blocklist", "add", given, *ACT)
         (term,) = site.terms(URLS)
         check_equal(f"what {term} misses", [text for one in spellings for context in CONTEXTS
                                             if not re.search(term, text := context.format(one))], [])
         check_equal(f"what else {term} finds", [text for one in others for context in CONTEXTS
                                                 if re.search(term, text := context.format(one))], [])
-        (shown,) = site.told("dictionary", "show", "esa")["terms"]
+        (shown,) = site.told("blocklist", "show", "esa")["terms"]
         for given in (spellings[-1], shown["value"]):
-            site.muster("dictionary", "add", spellings[0], *ACT)
-            site.muster("dictionary", "remove", given, *ACT)
+            site.muster("blocklist", "add", spellings[0], *ACT)
+            site.muster("blocklist", "remove", given, *ACT)
             check_equal(f"after unlisting {given}", site.terms(URLS), [])
-    site.muster("dictionary", "add", "http://evil.example/?a=b&c+d", *ACT)
+    site.muster("blocklist", "add", "http://evil.example/?a=b&c+d", *ACT)
     (term,) = site.terms(URLS)
     queries = ["a=b&#038;c+d", "a&#x3d;b&#x26;c&#x2B;d", "a&#x3D;b&c&#043;d", "a=b&#x27;c+d", "a&#x3e;b&c+d"]
     check_equal("references", [bool(re.search(term, f"http://evil.example/?{one}")) for one in queries],
                 [True] * 3 + [False] * 2)
-    site.muster("dictionary", "remove", "http://evil.example/?a=b&c+d", *ACT)
+    site.muster("blocklist", "remove", "http://evil.example/?a=b&c+d", *ACT)
     for given in UNUSUAL:
-        contains(site.muster("dictionary", "add", given, *ACT, expect=EXIT_USAGE), "no term would match")
+        contains(site.muster("blocklist", "add", given, *ACT, expect=EXIT_USAGE), "no term would match")
     long = "http://evil.example/?" + "a=b&" * 60
-    site.muster("dictionary", "add", long, *ACT)
+    site.muster("blocklist", "add", long, *ACT)
     check(re.search(site.terms(URLS)[0], long) is not None, "a link that is too long for the present form")
 
 
 def test_terms_of_an_older_release(site: Site) -> None:
     site.reset(dictionaries={"machine": {**EMPTY, URLS: list(OLDER.values())}})
-    check_equal("what is shown", [one["value"] for one in site.told("dictionary", "show", "esa")["terms"]],
+    check_equal("what is shown", [one["value"] for one in site.told("blocklist", "show", "esa")["terms"]],
                 list(OLDER))
-    site.muster("dictionary", "add", next(iter(OLDER)), *ACT)
+    site.muster("blocklist", "add", next(iter(OLDER)), *ACT)
     check_equal("both forms", len(site.terms(URLS)), 3)
     for value in OLDER:
-        site.muster("dictionary", "remove", value, *ACT)
+        site.muster("blocklist", "remove", value, *ACT)
     check_equal("after unlisting", site.terms(URLS), [])
 
 
@@ -149,7 +149,7 @@ def test_a_literal_term_matches_what_the_released_one_did(site: Site) -> None:
     edges = ["", "。", "://", "http://", *map(chr, range(256))]
     for link, old in released.items():
         site.reset()
-        site.muster("dictionary", "add", link, *ACT)
+        site.muster("blocklist", "add", link, *ACT)
         (term,) = site.terms(URLS)
         check(term.startswith("://"), f"{term} begins with no literal")
         texts = [text for edge in edges for scheme in ("http", "HtTp", "https", "ttp", "ftp", "")
@@ -157,11 +157,11 @@ def test_a_literal_term_matches_what_the_released_one_did(site: Site) -> None:
         check_equal("where they differ",
                     [text for text in texts if bool(re.search(term, text)) != bool(re.search(old, text))], [])
         site.state(dictionaries={"machine": {**EMPTY, URLS: [old]}})
-        site.muster("dictionary", "add", link, *ACT)
+        site.muster("blocklist", "add", link, *ACT)
         check_equal("the released term is enough", site.terms(URLS), [old])
         site.state(dictionaries={"machine": {**EMPTY, URLS: [old, term]}})
-        check_equal("shown", [one["value"] for one in site.told("dictionary", "show", "esa")["terms"]], [link] * 2)
-        site.muster("dictionary", "remove", link, *ACT)
+        check_equal("shown", [one["value"] for one in site.told("blocklist", "show", "esa")["terms"]], [link] * 2)
+        site.muster("blocklist", "remove", link, *ACT)
         check_equal("after unlisting", site.terms(URLS), [])
 
 
@@ -170,19 +170,20 @@ def test_a_full_dictionary_only_shrinks(site: Site) -> None:
     for count in (522, 2000):
         filler = [f"{n:02000}" for n in range(count - 1)]
         site.reset(dictionaries={"machine": {**EMPTY, URLS: [*filler, PREVIOUS]}})
-        contains(site.muster("dictionary", "add", "http://b.example/", *ACT, expect=EXIT_FAILED), "is full")
+        contains(site.muster("blocklist", "add", "http://b.example/", *ACT, expect=EXIT_FAILED), "is full")
         contains(site.needs(EXIT_UNREACHABLE)[f"dictionary {URLS}"], f"{count} entries")
         check(site.node.call("dictionary.show", {"name": "esa"}, 60)["more"], "a part is shown")
-        site.muster("dictionary", "add", "http://a.example/b", *ACT)
-        site.muster("dictionary", "remove", "http://a.example/b", *ACT)
+        site.muster("blocklist", "add", "http://a.example/b", *ACT)
+        site.muster("blocklist", "remove", "http://a.example/b", *ACT)
         check(site.terms(URLS) == filler, "only that term is gone")
     site.reset(dictionaries={"machine": {**EMPTY, URLS: filler[:500]}})
-    site.muster("dictionary", "add", "http://b.example/", *ACT)
+    site.muster("blocklist", "add", "http://b.example/", *ACT)
 
 
 def test_settings_tell_of_an_empty_quarantine(site: Site) -> None:
     site.reset(quarantined=[], quarantines={"Policy": {"days": 1, "action": "release"}})
-    contains(site.muster("appliance", "check", "esa", "--rest", "--exit-code"), "it releases mail after 1 day\n")
+    contains(site.muster("appliance", "login", "check", "esa", "--rest", "--exit-code"),
+             "it releases mail after 1 day\n")
     site.state(quarantines={"Policy": {"users": ["ann"], "filters": ["Bad_links"]}}, filters=[OF_SENDERS])
     needs = site.needs(EXIT_UNSURE)
     contains(needs["quarantine Policy"], "does not have muster among its users")
@@ -199,25 +200,25 @@ def test_from_headers_are_listed(site: Site) -> None:
     contains(site.muster("quarantine", "search", "spam"), "FROM HEADER", boss)
 
     def warning(address: str) -> str:
-        return site.node.world.muster(site.node, "dictionary", "add", address, *ACT)[2]
+        return site.node.world.muster(site.node, "blocklist", "add", address, *ACT)[2]
     contains(warning(boss), "no stored message has this envelope sender", "<b-17@bulk.example>")
     check("Warning" not in warning("b-17@bulk.example"), "a warning about an envelope sender")
     contains(warning("ann@signed.example"), "may not stop the sender", tagged["sender"])
-    site.muster("dictionary", "remove", "ann@signed.example", *ACT)
-    site.muster("dictionary", "add", boss, "--from-header", *ACT)
+    site.muster("blocklist", "remove", "ann@signed.example", *ACT)
+    site.muster("blocklist", "add", boss, "--from-header", *ACT)
     (term,) = site.terms(FROM)
     texts = [boss, f"The Boss <{boss}>", f"{boss} (Boss)", f"a@b.test,{boss}", f"{boss}(Boss)", f"Board:{boss};",
              f"<x{boss}>", f"<{boss}.org>"]
     check_equal("From headers", [bool(re.search(term, text)) for text in texts], [True] * 6 + [False] * 2)
-    shown = site.told("dictionary", "show", "esa")["terms"][-1]
+    shown = site.told("blocklist", "show", "esa")["terms"][-1]
     check_equal("what is shown", (shown["type"], shown["value"]), ("from", boss))
-    contains(site.muster("dictionary", "remove", boss, *ACT), f"still listed in {FROM}", "with --from-header")
-    check("still" not in site.muster("dictionary", "remove", boss, "--from-header", *ACT), "a needless warning")
-    contains(site.muster("dictionary", "remove", "b-17@bulk.example", "--from-header", *ACT), f"in {SENDERS}")
+    contains(site.muster("blocklist", "remove", boss, *ACT), f"still listed in {FROM}", "with --from-header")
+    check("still" not in site.muster("blocklist", "remove", boss, "--from-header", *ACT), "a needless warning")
+    contains(site.muster("blocklist", "remove", "b-17@bulk.example", "--from-header", *ACT), f"in {SENDERS}")
     check_equal("after unlisting", site.terms(FROM), [])
     site.muster("domain", "set", "corp.example")
-    contains(site.muster("dictionary", "add", "a@corp.example", "--from-header", *ACT, expect=EXIT_REFUSED), "own")
-    site.muster("dictionary", "add", "bank.example", "--from-header", *ACT, expect=EXIT_USAGE)
+    contains(site.muster("blocklist", "add", "a@corp.example", "--from-header", *ACT, expect=EXIT_REFUSED), "own")
+    site.muster("blocklist", "add", "bank.example", "--from-header", *ACT, expect=EXIT_USAGE)
 
 
 def test_filters_that_do_not_act_are_named(site: Site) -> None:
@@ -237,18 +238,18 @@ def test_filters_that_do_not_act_are_named(site: Site) -> None:
             ([rule("senders", f"subject == 'not this and that' or {match}", "drop();")], "", 0, 0),
             ([off, OF_SENDERS], "", 0, 0)]:
         site.reset(filters=[*filters, OF_URLS])
-        (outcome,) = site.told("dictionary", "add", "evil.example", *ACT, expect=of_listing)["outcomes"]
+        (outcome,) = site.told("blocklist", "add", "evil.example", *ACT, expect=of_listing)["outcomes"]
         check_equal("the term", site.terms(SENDERS), ["@evil[.]example$"])
         for said in (outcome.get("error", ""), "".join(site.needs(of_check).values())):
             check(words in said and bool(said) == bool(words), f"of {filters}: {said}")
         check(words in site.problem() if of_listing else not site.problem(), f"of {filters}: {site.problem()}")
-        site.muster("dictionary", "remove", "evil.example", *ACT)
+        site.muster("blocklist", "remove", "evil.example", *ACT)
     for action in ("skip-filters();", "smime-gateway('p');"):
         site.reset(filters=[OF_URLS, rule("vip", "true", action), OF_SENDERS])
         contains(site.needs(EXIT_UNSURE)[f"filter for {SENDERS}"], "unsure", "after vip", action[:13])
     site.reset(filters=None)
     contains(site.needs(EXIT_UNSURE)[f"filter for {URLS}"], "unsure", "not read", "HTTP 404")
-    site.muster("dictionary", "add", "evil.example", *ACT)
+    site.muster("blocklist", "add", "evil.example", *ACT)
 
 
 def test_a_check_names_what_is_lacking(site: Site) -> None:
@@ -269,17 +270,18 @@ def test_a_check_names_what_is_lacking(site: Site) -> None:
              "quarantine Phish", "not enabled")]:
         site.reset(*options, **changes)
         contains(site.needs(EXIT_UNREACHABLE)[need], "failed", words)
-    contains(site.muster("appliance", "check", "esa", "--rest", expect=EXIT_UNREACHABLE), "would fail", "Phish")
+    contains(site.muster("appliance", "login", "check", "esa", "--rest", expect=EXIT_UNREACHABLE),
+             "would fail", "Phish")
     site.reset(*member, **clustered)
     check_equal("a member that is well set up", site.needs(0), {})
     site.reset(*member[:2], **clustered)
     contains(site.needs(EXIT_UNSURE)[of_urls], "unsure", "--machine")
-    contains(site.muster("dictionary", "add", "evil.example", *ACT), "completed", "--machine")
-    contains(site.muster("dictionary", "show", "esa", "-o", "wide"), "@evil[.]example$")
+    contains(site.muster("blocklist", "add", "evil.example", *ACT), "completed", "--machine")
+    contains(site.muster("blocklist", "show", "esa", "-o", "wide"), "@evil[.]example$")
     site.reset(absent=[""], quarantined=[], quarantines=None)
     check_equal("quarantines that show nothing", [one[:6] for one in site.needs(EXIT_UNSURE).values()],
                 ["unsure"] * 2)
-    contains(site.muster("appliance", "check", "esa", "--rest", expect=0), "unsure: the login works")
+    contains(site.muster("appliance", "login", "check", "esa", "--rest", expect=0), "unsure: the login works")
     site.reset(dictionaries={"machine": {}}, filters=[])
     site.needs(EXIT_UNREACHABLE)
     check_equal("the problem of a site that lists nothing", site.problem(), "")
@@ -290,7 +292,7 @@ def test_missing_rights_stop_only_what_needs_them(site: Site) -> None:
         site.reset(denied=["Policy", "message-tracking"], denied_code=code)
         contains(site.muster("quarantine", "search", "Policy", expect=EXIT_UNREACHABLE), f"HTTP {code}",
                  "do not have the privilege")
-        site.muster("dictionary", "add", "evil.example", *ACT)
+        site.muster("blocklist", "add", "evil.example", *ACT)
         site.muster("quarantine", "release", "spam", "esa", "2", *ACT)
     site.reset(password="another")
     for _ in range(2):
@@ -303,18 +305,18 @@ def test_missing_rights_stop_only_what_needs_them(site: Site) -> None:
 def test_another_gateway_at_the_address_is_noticed(site: Site) -> None:
     """The entry has the address and the pin of another gateway."""
     for command, exit_code in [(("quarantine", "delete", "Policy", "esa", "1", *ACT), EXIT_UNREACHABLE),
-                               (("dictionary", "add", "evil.example", *ACT), EXIT_FAILED),
-                               (("dictionary", "show", "esa"), EXIT_UNREACHABLE)]:
+                               (("blocklist", "add", "evil.example", *ACT), EXIT_FAILED),
+                               (("blocklist", "show", "esa"), EXIT_UNREACHABLE)]:
         site.reset(serial="ESA2")
         contains(site.muster(*command, expect=exit_code), "serial number ESA2")
         check_equal(f"requests of {command}", site.state()["requests"], ["GET message-tracking/messages"])
     for own, exit_code in [("mx1", 0), ("mx-1.corp.example", 0), ("564D0A1B2C3D-EEEE", EXIT_UNREACHABLE)]:
         site.reset("--serial", own, serial="564D0A1B2C3D-FFFF")
         site.muster("quarantine", "search", "Policy", expect=exit_code)
-        site.muster("appliance", "check", "esa", "--rest", "--exit-code", expect=exit_code or EXIT_UNSURE)
+        site.muster("appliance", "login", "check", "esa", "--rest", "--exit-code", expect=exit_code or EXIT_UNSURE)
     site.reset()
     site.needs(0)
-    check("compared" not in site.muster("dictionary", "add", "evil.example", *ACT), "a needless warning")
+    check("compared" not in site.muster("blocklist", "add", "evil.example", *ACT), "a needless warning")
     site.state(tracks=False)
     contains(site.needs(EXIT_UNSURE)["serial number"], "not compared")
     said = site.muster("quarantine", "release", "spam", "esa", "2", *ACT) + site.muster("pivot", "actions")
@@ -324,7 +326,7 @@ def test_another_gateway_at_the_address_is_noticed(site: Site) -> None:
     site.state(serial="ESA2")
     site.needs(EXIT_UNREACHABLE)
     site.state(requests=[])
-    contains(site.muster("dictionary", "add", "other.example", *ACT, expect=EXIT_FAILED), "serial number ESA2")
+    contains(site.muster("blocklist", "add", "other.example", *ACT, expect=EXIT_FAILED), "serial number ESA2")
     check_equal("requests after a check has found a swap", site.state()["requests"], [])
 
 
@@ -333,7 +335,7 @@ def test_a_policy_quarantine_called_spam(site: Site) -> None:
     held = [message(5, "Spam", subject="policy"), message(5, "", subject="spam")]
     filters = [rule("senders", f"mail-from-dictionary-match('{SENDERS}')", "quarantine('Spam');"), OF_URLS]
     site.reset(quarantined=[*held, message(1)], filters=filters)
-    contains(site.muster("appliance", "check", "esa", "--rest"), "quarantine policy:Spam")
+    contains(site.muster("appliance", "login", "check", "esa", "--rest"), "quarantine policy:Spam")
     for words in ("search", "Spam"), ("delete", "Spam", "esa", "5", *ACT):
         contains(site.muster("quarantine", *words, expect=EXIT_UNREACHABLE), "policy:Spam")
     site.state(quarantined=held[1:])
@@ -364,7 +366,7 @@ def test_central_quarantines(site: Site, world: World) -> None:
     add_manager("--cluster", "c", expect=EXIT_USAGE)
     add_manager(path="/sm", expect=EXIT_USAGE)
     add_manager(path="")
-    contains(site.muster("appliance", "check", "sma", "--rest", expect=EXIT_UNREACHABLE), "HTTP 404", "/sma")
+    contains(site.muster("appliance", "login", "check", "sma", "--rest", expect=EXIT_UNREACHABLE), "HTTP 404", "/sma")
     add_manager("--replace", path="/sma/api/v2.0")
     check_equal("what is lacking", (site.needs(0, "sma"), site.needs(0)), ({}, {}))
     site.state(absent=[""], denied=["Policy"])
@@ -396,11 +398,11 @@ def test_central_quarantines(site: Site, world: World) -> None:
     site.muster("quarantine", "delete", "Policy", "sma", "1", *ACT)
 
     check_equal("where a listing goes", [one["appliance"] for one in site.told(
-        "dictionary", "add", "evil.example", *ACT)["outcomes"]], ["esa"])
-    contains(site.muster("dictionary", "show", "sma", expect=EXIT_REFUSED), "has no dictionaries")
+        "blocklist", "add", "evil.example", *ACT)["outcomes"]], ["esa"])
+    contains(site.muster("blocklist", "show", "sma", expect=EXIT_REFUSED), "has no dictionaries")
     sma.state(password="another")
     contains(site.muster("quarantine", "search", "Policy", "sma", expect=EXIT_UNREACHABLE), "refused the password")
-    site.muster("appliance", "remove", "sma", "--yes")
+    site.muster("appliance", "login", "remove", "sma", "--yes")
 
 
 def test_a_filter_that_turns_invalid_is_noticed(site: Site) -> None:

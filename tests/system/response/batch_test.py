@@ -250,8 +250,8 @@ def expiries(node: Node) -> dict[str, int | None]:
 
 def test_a_permanent_block_stays_permanent(world: World, node: Node) -> None:
     gateway = Gateway(world, node, 1)
-    node.muster("dictionary", "add", "old.example", *ACT)
-    node.muster("dictionary", "add", "brief.example", "--expires", "1h", *ACT)
+    node.muster("blocklist", "add", "old.example", *ACT)
+    node.muster("blocklist", "add", "brief.example", "--expires", "1h", *ACT)
     until = int(time.time() + 86400) * 1000
     items = [{**block(f"{name}.example"), "expires_ms": until} for name in ("old", "brief", "new")]
     gateway.state(rest_fault="403")
@@ -260,7 +260,7 @@ def test_a_permanent_block_stays_permanent(world: World, node: Node) -> None:
     assert finished(node, node.call("remedy.start", batch(items))) == [
         ("done", "block_permanent"), ("done", ""), ("done", "")]
     assert expiries(node) == {"old.example": None, "brief.example": until, "new.example": until}
-    node.muster("dictionary", "add", "old.example", "--expires", "1h", *ACT)
+    node.muster("blocklist", "add", "old.example", "--expires", "1h", *ACT)
     assert expiries(node)["old.example"]
 
 
@@ -298,22 +298,22 @@ def test_expiries_share_their_pause(world: World, node: Node) -> None:
     until = int(time.time() + 5) * 1000
     node.call("remedy.start", batch([{**block(f"{name}.example"), "expires_ms": until} for name in "abc"]))
     wait_for("the failure is a problem", lambda: "block_not_removed" in topics(node), 60)
-    node.muster("dictionary", "add", "later.example", *ACT)
+    node.muster("blocklist", "add", "later.example", *ACT)
     assert [one["action"] for one in node.call("pivot.actions")["actions"]].count("unlist") == 1
 
 
 def test_a_block_expires(world: World, node: Node) -> None:
     gateway = Gateway(world, node, 1)
-    node.muster("dictionary", "add", "evil.example", "--expires", "90", *ACT, expect=2)
-    node.muster("dictionary", "add", "http://ann@evil.example/a#ann", "--expires", "90d", *ACT)
+    node.muster("blocklist", "add", "evil.example", "--expires", "90", *ACT, expect=2)
+    node.muster("blocklist", "add", "http://ann@evil.example/a#ann", "--expires", "90d", *ACT)
     (shown,) = node.call("dictionary.show", {"name": "esa"})["terms"]
     assert shown["expires_ms"] / 1000 - time.time() == pytest.approx(90 * 86400, abs=600)
     assert shown["reason"] == "phishing"
-    assert node.muster("dictionary", "show", "esa").split()[:4] == ["DICTIONARY", "VALUE", "EXPIRES", "REASON"]
-    node.muster("dictionary", "add", "http://evil.example/a", *ACT)
+    assert node.muster("blocklist", "show", "esa").split()[:4] == ["DICTIONARY", "VALUE", "EXPIRES", "REASON"]
+    node.muster("blocklist", "add", "http://evil.example/a", *ACT)
     assert "expires_ms" not in node.call("dictionary.show", {"name": "esa"})["terms"][0]
 
-    node.muster("dictionary", "add", "evil.example", "--expires", "5s", *ACT)
+    node.muster("blocklist", "add", "evil.example", "--expires", "5s", *ACT)
     wait_for("the block is removed", lambda: not gateway.terms(), 60)
     line = audited(node, "remedy_ask")[-1]
     assert (line["actor"], line["target"], line["comment"]) == (
@@ -323,6 +323,6 @@ def test_a_block_expires(world: World, node: Node) -> None:
     node.call("remedy.start", batch([{**block("late.example"), "expires_ms": int(time.time() + 5) * 1000}]))
     wait_for("the failure is a problem", lambda: "block_not_removed" in topics(node), 60)
     gateway.state(rest_fault="")
-    node.muster("dictionary", "remove", "late.example", *ACT)
+    node.muster("blocklist", "remove", "late.example", *ACT)
     assert "block_not_removed" not in topics(node)
     assert len(gateway.terms("muster_urls")) == 1

@@ -286,5 +286,5 @@ def test_a_case_that_does_not_say_may_have_left_anything(campaign: Campaign) -> 
 def test_a_new_block_outdates_its_removal(campaign: Campaign) -> None:
     contain_search(campaign, f"sender:{SENDER}", "--held", "keep", "--block", "sender")
     for verb, expected in ("remove", ["summary_blocked", "summary_unblocked"]), ("add", ["summary_blocked"]):
-        campaign.node.muster("dictionary", verb, SENDER, "--reason", "Checked", "--yes")
+        campaign.node.muster("blocklist", verb, SENDER, "--reason", "Checked", "--yes")
         check_equal(verb, [one["code"] for one in campaign.node.call("case.wave", {"case": "1"})["summary"]], expected)

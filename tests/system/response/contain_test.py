@@ -584,7 +584,7 @@ def central_copies(site: Site) -> None:
     site.feed("MX2", "".join(lines(mid, "eve", end, "a@far.example", "https://far.example/")
                              for mid, end in ends.items()))
     check_equal("with it", site.states("sender:a@far.example"), [(mid, "gone") for mid in ends])
-    site.node.muster("appliance", "remove", "sma", "--yes")
+    site.node.muster("appliance", "login", "remove", "sma", "--yes")
     check_equal("without it", site.states("sender:a@far.example"), [(mid, "no_access") for mid in ends])
 
 

@@ -288,7 +288,7 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
                              {one["list"]: one["people"] for one in wave["lists"]}),
                 (6, 4, {"received": 2, "held": 4}))
     check(not site.triage(first)["contained"]["closed"], "it is open again")
-    site.node.muster("dictionary", "remove", "it@desk-twice.test", *ACT)
+    site.node.muster("blocklist", "remove", "it@desk-twice.test", *ACT)
     blocks = site.triage(first, "--contain", "--check")["plan"]["blocks"]
     check_equal("after an unblocking", {one["type"]: (one["suggested"], one["reason"]["code"])
                                         for one in blocks if one["type"] != "domain"},

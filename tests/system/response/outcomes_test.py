@@ -95,7 +95,7 @@ def test_no_code_is_stored_below_level_5(world: World, appliance: Appliance) -> 
     check_equal("the MID at level 4", release(node, appliance, 41)["mid"], 41)
     with pytest.raises(RpcError, match="once all members are upgraded"):
         node.call("remedy.start", {"reason": "why", "items": [{"what": "block", "type": "domain", "value": "a.test"}]})
-    expiring = ("dictionary", "add", "evil.example", "--expires", "1d", "--reason", "why", "--yes")
+    expiring = ("blocklist", "add", "evil.example", "--expires", "1d", "--reason", "why", "--yes")
     contains(node.muster(*expiring, expect=3), "can expire once")
     restart(old, 1)
     contains(node.muster(*expiring, expect=3), "can expire once")

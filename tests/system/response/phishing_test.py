@@ -22,8 +22,8 @@ def test_the_demo_contains_its_campaign(world: World) -> None:
     cluster.add_credentials()
     wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
     demo = Path(world.directory, "demo")  # Laid out as deploy/demo does it.
-    (demo / "a").mkdir(parents=True)
-    (demo / "a" / "rpc.sock").symlink_to(cluster.nodes[0].socket)
+    (demo / "mx1").mkdir(parents=True)
+    (demo / "mx1" / "rpc.sock").symlink_to(cluster.nodes[0].socket)
     (demo / "cloud").symlink_to(cluster.cloud.directory)
     (demo / "gateway-mx1").symlink_to(Path(gateway.path).parent)
     (demo / "m365").symlink_to(Path(graph.ca_path).parent)

@@ -81,7 +81,7 @@ class Site:
         self.generation = 0  # Of the entry of `alone`, once a search has told it.
 
     def add_gateways(self) -> None:
-        contains(self.node.muster("dictionary", "add", "evil.example", *ACT, expect=EXIT_REFUSED), "no appliance has")
+        contains(self.node.muster("blocklist", "add", "evil.example", *ACT, expect=EXIT_REFUSED), "no appliance has")
         self.alone.state(dictionaries={"machine": EMPTY})
         self.alone.add_rest(self.node)
         with open(self.shared, "w", encoding="utf-8") as file:
@@ -127,12 +127,12 @@ class Site:
             if kind == "url":
                 check(all(pattern.search(form.format(texts[0])) for form in ('<a href="{}">', "see {} now", "<{}>")),
                       f"{term} is not found in a text")
-            (shown,) = self.told("dictionary", "show", "one")["terms"]
+            (shown,) = self.told("blocklist", "show", "one")["terms"]
             check_equal("unlisting it", self.change("remove", shown["type"], shown["value"])["state"], "done")
             check_equal(f"after unlisting {value}", self.terms(name), [])
         looks_defanged = "http://evil.example/(at)?a&amp;b"
         self.change("add", "url", looks_defanged)
-        self.node.muster("dictionary", "remove", looks_defanged, *ACT)
+        self.node.muster("blocklist", "remove", looks_defanged, *ACT)
         check_equal("after unlisting it in the terminal", self.terms(URLS), [])
 
     def refusals(self) -> None:
@@ -148,11 +148,11 @@ class Site:
                 raise Failure(f"{value!r} is taken: {self.change('add', kind, value)}")
             except RpcError as problem:
                 check(((kind, value) in own) == ("own domain" in problem.message), f"{value!r}: {problem}")
-        self.node.muster("dictionary", "add", "evil.example", "--yes", expect=EXIT_USAGE)
+        self.node.muster("blocklist", "add", "evil.example", "--yes", expect=EXIT_USAGE)
         check_equal("calls for refused values", [one.state()["requests"] for one in self.gateways], [[], [], []])
 
     def outcomes(self, verb: str, expect: int) -> dict[str, str]:
-        answer = self.told("dictionary", verb, "bad@evil[.]example", *ACT, expect=expect)
+        answer = self.told("blocklist", verb, "bad@evil[.]example", *ACT, expect=expect)
         return {one["appliance"]: f"{one['state']} {one.get('error', '')}".strip() for one in answer["outcomes"]}
 
     def listing(self) -> None:
@@ -179,7 +179,7 @@ class Site:
             contains(outcomes.pop("alone"), "failed", words)
             check_equal(f"the others, with {changes}", outcomes, {"one": "done", "two": "done"})
         self.alone.state(dictionaries={"machine": EMPTY}, case_sensitive=[])
-        contains(self.node.muster("dictionary", "add", "hxxp://evil.example/A", *ACT, expect=EXIT_FAILED),
+        contains(self.node.muster("blocklist", "add", "hxxp://evil.example/A", *ACT, expect=EXIT_FAILED),
                  "done on 2 of 3 gateways", "Case sensitive")
         self.alone.state(case_sensitive=[URLS])
         self.two.state(dictionaries={"cluster": EMPTY, "machine": EMPTY})
@@ -324,7 +324,7 @@ class Site:
         wait_for("the listing is done", lambda: self.newest(1) == [("former", "done")], 60)
         # This visit waits for any that the former leader still has under way.
         self.hand_over(former)
-        former.muster("dictionary", "show", "alone")
+        former.muster("blocklist", "show", "alone")
         check_equal("changes at the gateway", len(self.held()[2]), 1)
 
     def newest(self, count: int) -> list[tuple[str, str]]:

@@ -205,7 +205,7 @@ def strangers(cluster, rng):
 def peers(cluster, rng):
     """The door between members: nobody but members, and nothing but their protocol."""
     world = cluster.world
-    cluster.leader().muster("operator", "add", "oscar", "viewer", "--directory", world.directory)
+    cluster.leader().muster("user", "add", "oscar", "viewer", "--directory", world.directory)
     operator = (os.path.join(world.directory, "oscar.crt"), os.path.join(world.directory, "oscar.key"))
     for certificate in (None, make_certificate(world, "mallory"), operator):
         for node in cluster.nodes:
@@ -236,7 +236,7 @@ def peers(cluster, rng):
 def bad_tokens(cluster, rng):
     node = cluster.nodes[0]
     token = cluster.leader().muster("cluster", "token", "create").strip()
-    tried = ["", "muster1.", "muster1." + "A" * 1000, "muster1." + "=" * 50, token[:-1], token + "A", token.upper()]
+    tried = ["", "muster2.", "muster2." + "A" * 1000, "muster2." + "=" * 50, token[:-1], token + "A", token.upper()]
     for _ in range(60):
         letters = list(token)
         letters[rng.randrange(8, len(letters))] = rng.choice("ABCxyz019-_")

@@ -161,7 +161,7 @@ class Site:
                 ("release.ask", {"serial": "MX1", "mid": 12, "recipient": "user12@corp.example"}),
                 ("watch.add", {"name": "bait", "search": "from:nobody@evil.example"})):
             node.call(method, params, 60)
-        node.muster("operator", "add", "vera", "viewer", "--directory", world.directory)
+        node.muster("user", "add", "vera", "viewer", "--directory", world.directory)
         self.viewer = tuple(os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key"))
         self.at_first = self.inventory()
         check_equal("what there is nothing to lose of", [name for name, kept in self.at_first.items() if not kept], [])

@@ -224,7 +224,7 @@ def test_a_good_client_is_served_during_a_flood(world: World) -> None:
     for node in cluster.nodes:  # What is freed is to be gone from the memory that is measured.
         node.environment["ASAN_OPTIONS"] = "detect_leaks=1:abort_on_error=0:quarantine_size_mb=4"
     cluster.form()
-    cluster.leader().muster("operator", "add", "otto", "viewer", "--directory", world.directory)
+    cluster.leader().muster("user", "add", "otto", "viewer", "--directory", world.directory)
     check_replicas(cluster)  # Every node knows him.
     status = cluster.leader().status()
     watch = MemoryWatch({node.name: node.process.pid for node in cluster.nodes})

@@ -53,7 +53,7 @@ def folder(world: World) -> str:
     ["cluster", "token", "create", "--ttl", "1 week"], ["cluster", "token", "create", "--ttl", "0"],
     ["export", "dead-letters", "retry", "0"],
     ["export", "dead-letters", "retry", "-1"],
-    ["operator", "add", "../x", "viewer"], ["completion", "tcsh"]], ids=" ".join)
+    ["user", "add", "../x", "viewer"], ["completion", "tcsh"]], ids=" ".join)
 def test_wrong_usage_sends_nothing(c: Checker, arguments: list[str]) -> None:
     c.run("usage", arguments, code=2, err=["muster"])
     check_equal("nothing was sent", c.node.seen, [])
@@ -78,10 +78,10 @@ def test_completion(c: Checker) -> None:
     node = f"--timeout 60 --socket {c.node.path}"
     for line, expected in (("clu", "cluster"), ("-o json cluster token ", "create list revoke"),
                            ("status -o ", "csv json table wide"), ("doctor --region=E", "EUROPE"),
-                           ("cluster remove b --f", "--force"), ("operator add --days 3 eve v", "viewer"),
+                           ("cluster remove b --f", "--force"), ("user add --days 3 eve v", "viewer"),
                            ("records search ip ::1 su", "subject"), ("backup save ", ""), ("cluster remove ", ""),
                            ("bac", "backup"), ("snap", ""), ("snapshot ver", "verify"),
-                           ("proxy enable --op", "--operators"), ("help dictionary ", "add remove show"),
+                           ("sso enable --op", "--operators"), ("help blocklist ", "add remove show"),
                            (f"{node} cluster remove ", "esa1 esa2"), (f"{node} credentials select m", "main")):
         ran = subprocess.run(["bash", "-c", script, line], env=environment, text=True, capture_output=True, check=True)
         check_equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
@@ -89,7 +89,7 @@ def test_completion(c: Checker) -> None:
 
 
 def test_secrets_stay_out_of_arguments_and_output(c: Checker) -> None:
-    token = "muster1.c2VjcmV0"
+    token = "muster2.c2VjcmV0"
     for arguments in (["cluster", "join", token], [token], ["cluster", "join", "--token", token],
                       ["cluster", "join", "--token=" + token],
                       ["registration", "register", "0123456789abcdef0123456789abcdef"],
@@ -104,7 +104,7 @@ def test_secrets_stay_out_of_arguments_and_output(c: Checker) -> None:
     c.run("empty secret", ["registration", "register", "--token-file", "-"], stdin=" \n", code=2,
           err=["it is empty"])
     c.run("bad join token", ["cluster", "join", "--yes", "--token-file", "-"], code=2,
-          stdin="muster1.AAAA\n", err=["the end is missing"])
+          stdin="muster2.AAAA\n", err=["the end is missing"])
     c.run("password from stdin", ["credentials", "add", "main", "--client-id", "client-1",
                                   "--password-file", "-"], stdin="  hunter2\n",
           answers={"credentials.add": CREDENTIAL}, out=["client-1", "missing scopes: enrich"],
@@ -440,7 +440,7 @@ def test_changes_need_a_yes(c: Checker) -> None:
                                  "credentials.remove", "operator.remove", "export.discard",
                                  "cluster.token.revoke", "registration.enable")}
     for command in ("cluster leave", "cluster remove esa3", "registration disable",
-                    "registration deregister", "credentials remove main", "operator remove eve",
+                    "registration deregister", "credentials remove main", "user remove eve",
                     "export dead-letters discard all", "cluster token revoke 0011"):
         c.run("needs a yes: " + command, command.split(), code=2, answers=answers, err=["--yes"])
         check_equal("nothing was changed: " + command,
@@ -578,20 +578,20 @@ def test_help_slips_and_widths(c: Checker) -> None:
 
 
 def make_join_token():
-    body = b"\1" * 8 + b"\2" * 32 + b"\3" * 32 + b"\4" * 16 + bytes([11]) + b"10.0.0.1:99"
+    body = b"\1" * 8 + b"\2" * 32 + b"\3" * 32 + b"\4" * 16 + bytes([11]) + b"10.0.0.1:99" + b"\5" * 32
     crc = 0xFFFFFFFF
     for byte in body:  # CRC-32C, bit by bit.
         crc ^= byte
         for _ in range(8):
             crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
     body += (crc ^ 0xFFFFFFFF).to_bytes(4, "big")
-    return "muster1." + base64.urlsafe_b64encode(body).decode().rstrip("=") + "\n"
+    return "muster2." + base64.urlsafe_b64encode(body).decode().rstrip("=") + "\n"
 
 
 def test_a_new_user_gets_files(c: Checker, folder: str) -> None:
     added = {"certificate": "CERT\n", "key": "KEY\n", "not_after_ms": 1800000000000}
-    arguments = ["operator", "add", "eve", "viewer", "--directory", folder]
-    c.run("operator add", arguments, answers={"operator.add": added}, out=["eve.crt"],
+    arguments = ["user", "add", "eve", "viewer", "--directory", folder]
+    c.run("user add", arguments, answers={"operator.add": added}, out=["eve.crt"],
           not_out=["KEY\n"])
     check_equal("key file", oct(os.stat(os.path.join(folder, "eve.key")).st_mode & 0o777), "0o600")
     c.run("never over a file", arguments, code=2, answers={"operator.add": added})
@@ -604,7 +604,7 @@ def test_a_certificate_is_not_lost(c: Checker, world: World) -> None:
     added = {"certificate": "CERT\n", "key": "KEY\n", "not_after_ms": 1800000000000, "replaced": True}
 
     def add(name: str, answer: object, **expected: object) -> None:
-        c.run(f"operator {name}", ["operator", "add", name, "admin", "--directory", folder],
+        c.run(f"operator {name}", ["user", "add", name, "admin", "--directory", folder],
               answers={"operator.add": answer}, **expected)
 
     def take_the_name(asked: dict) -> dict:

@@ -74,10 +74,10 @@ def make_through(victim: Node, other: Node) -> tuple[list[str], list[str]]:
     def token(node: Node) -> str:
         return json.loads(node.muster("-o", "json", "cluster", "token", "create"))["token_id"]
     for node, name in ((victim, "o-planted"), (victim, "o-ended"), (other, "o-honest")):
-        node.muster("operator", "add", name, "admin", "--directory", node.directory)
+        node.muster("user", "add", name, "admin", "--directory", node.directory)
     revoked = token(victim)
     other.muster("cluster", "token", "revoke", revoked, "--yes")
-    other.muster("operator", "remove", "o-ended", "--yes")
+    other.muster("user", "remove", "o-ended", "--yes")
     return (["o-planted", "muster user remove", token(victim), "muster cluster token revoke"],
             ["o-ended", "o-honest", revoked, token(other)])
 
@@ -189,7 +189,7 @@ def test_the_roles_of_operators(world: World) -> None:
             for (method, params), permitted in zip(calls, allowed):
                 code = answer_to(connection, method, params)
                 check((code == 0) == permitted and code in (0, UNAUTHORIZED), f"{method} as {role}: {code}")
-        cluster.leader().muster("operator", "remove", f"o-{role}", "--yes")
+        cluster.leader().muster("user", "remove", f"o-{role}", "--yes")
 
         def is_refused(node, connection):
             try:
@@ -217,7 +217,7 @@ def test_an_operator_far_away(world: World) -> None:
     check_equal(f"what a viewer may not: {err}", code, NOT_AUTHORISED)
     code, _, err = cluster.world.muster(node, *far, "/nowhere.key", "cluster", "members")
     check(code == 2 and "/nowhere.key: No such file" in err, f"a file that is not there: {code} {err}")
-    cluster.leader().muster("operator", "remove", "o-far", "--yes")
+    cluster.leader().muster("user", "remove", "o-far", "--yes")
     wait_for("the removal arrives", lambda: ask_from_afar(node, certificate, key)[0] == NOT_AUTHORISED, 60)
     with open(key, "rb") as plain, open(key + ".marked", "wb") as marked:
         marked.write(b"\xef\xbb\xbf" + plain.read())

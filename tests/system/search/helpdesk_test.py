@@ -40,9 +40,9 @@ def open_site(cloud: Cloud, name: str, stored: list[dict]) -> Site:
     node = Node(cloud.world, name, cloud, web_user="nobody")
     cluster.nodes.append(node)
     cluster.form()
-    wait_for("the role is known", lambda: node.muster("operator", "add", "hana", "helpdesk", "--directory",
+    wait_for("the role is known", lambda: node.muster("user", "add", "hana", "helpdesk", "--directory",
                                                       node.directory), 30, (Failure,))
-    node.muster("operator", "password", "hana", "--password-file", "-", secret=password_of("hana"))
+    node.muster("user", "password", "hana", "--password-file", "-", secret=password_of("hana"))
     node.call("records.submit", {"feed": "test", "records": stored})
     browser = begin(node.world, node)
     check_equal("hana signs in", browser.sign_in("hana")[1]["role"], "helpdesk")

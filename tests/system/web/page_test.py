@@ -32,10 +32,10 @@ def compile_test():
 def prepare(cluster, now_ms):
     """What the test in the browser has to know."""
     node = cluster.nodes[0]
-    node.muster("operator", "add", "anna", "admin", "--directory", node.directory)
+    node.muster("user", "add", "anna", "admin", "--directory", node.directory)
 
     def has_password():
-        node.muster("operator", "password", "anna", "--password-file", "-", secret=PASSWORD)
+        node.muster("user", "password", "anna", "--password-file", "-", secret=PASSWORD)
         return True
     wait_for("anna has a password", has_password, 30, (Failure,))  # The cluster's level is raised soon after its start.
     node.call("records.submit", {"records": [{**RECORD, "serial": node.serial, "start_ms": now_ms, "last_ms": now_ms}]})

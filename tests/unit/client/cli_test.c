@@ -155,8 +155,6 @@ static void test_synonyms_of_verbs(void **state)
         {"quarantine remove", NULL},
         {"cluster delete", NULL},
         {"blocklist create", NULL},
-        /* The former name `appliance remove` removes only a login, and has no synonym. */
-        {"appliance delete", NULL},
         {"records delete", NULL},
         {"delete", NULL},
     };
@@ -169,10 +167,6 @@ static void test_synonyms_of_verbs(void **state)
         check_row(rows[i].typed);
         CHECK_SLICE(slice_of(command != NULL ? command->words : NULL), slice_of(rows[i].command));
     }
-    struct parsed parsed;
-    parse("muster operator create eve viewer", &parsed); /* Below a former name, too. */
-    assert_string_equal(parsed.cli.command->words, "user add");
-    release(&parsed);
 }
 
 int main(void)

@@ -21,27 +21,16 @@ static struct join_token sample(size_t address_count)
     for (size_t i = 0; i < address_count && i < RPC_JOIN_TOKEN_ADDRESSES_MAX; i++) {
         CHECK(
             slice_to_text(slice_of(addresses[i]), token.addresses[i], sizeof(token.addresses[i])));
+        memset(token.keys[i], 0x55 + (int)i, sizeof(token.keys[i]));
     }
     return token;
-}
-
-/* As tokens are made when every member takes a proof. */
-static void name_members(struct join_token *token)
-{
-    token->named = true;
-    for (size_t i = 0; i < token->address_count; i++) {
-        memset(token->keys[i], 0x55 + (int)i, sizeof(token->keys[i]));
-    }
 }
 
 static void test_round_trip(void **state)
 {
     (void)state;
-    for (size_t i = 0; i < (size_t)2 * RPC_JOIN_TOKEN_ADDRESSES_MAX; i++) {
-        struct join_token token = sample(1 + i / 2);
-        if (i % 2 == 1) {
-            name_members(&token);
-        }
+    for (size_t count = 1; count <= RPC_JOIN_TOKEN_ADDRESSES_MAX; count++) {
+        struct join_token token = sample(count);
         struct join_token parsed;
         struct buffer text = {0};
         CHECK_OK(join_token_format(&token, &text));
@@ -62,16 +51,13 @@ static void test_largest(void **state)
     }
     struct join_token parsed;
     struct buffer text = {0};
-    CHECK_OK(join_token_format(&token, &text));
-    CHECK(text.size <= RPC_JOIN_TOKEN_SIZE_MAX);
-    CHECK_OK(join_token_parse(buffer_slice(&text), &parsed));
-    assert_memory_equal(&parsed, &token, sizeof(token));
-    buffer_clear(&text);
-    name_members(&token);
     CHECK_CODE(join_token_format(&token, &text), STATUS_FULL);
     CHECK_U64(text.size, 0);
     token.address_count -= 2;
     CHECK_OK(join_token_format(&token, &text));
+    CHECK_OK(join_token_parse(buffer_slice(&text), &parsed));
+    CHECK_U64(parsed.address_count, token.address_count);
+    assert_string_equal(parsed.addresses[2], token.addresses[2]);
     buffer_release(&text);
 }
 
@@ -119,7 +105,6 @@ static void test_damage(void **state)
 {
     (void)state;
     struct join_token token = sample(2);
-    name_members(&token);
     static const struct join_token zero;
     struct join_token parsed;
     struct buffer text = {0};
@@ -148,9 +133,9 @@ static void test_explanations(void **state)
         {"eyJhbGciOi", "does not begin with"},
         {"muster3.AAAA", "another version"},
         {"muster2.AAAA", "the end is missing"},
-        {"muster1.", "the end is missing"},
-        {"muster1.AAAA", "the end is missing"},
-        {"muster1.A A", "an invalid character"},
+        {"muster2.", "the end is missing"},
+        {"muster1.AAAA", "another version"},
+        {"muster2.A A", "an invalid character"},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct join_token parsed;
@@ -160,7 +145,7 @@ static void test_explanations(void **state)
         CHECK(strstr(status.message, rows[i].explanation) != NULL);
     }
     char long_text[RPC_JOIN_TOKEN_SIZE_MAX + 2];
-    (void)snprintf(long_text, sizeof(long_text), "muster1.%0*d", RPC_JOIN_TOKEN_SIZE_MAX - 7, 0);
+    (void)snprintf(long_text, sizeof(long_text), "muster2.%0*d", RPC_JOIN_TOKEN_SIZE_MAX - 7, 0);
     struct join_token parsed;
     struct slice too_long = {.data = long_text, .size = sizeof(long_text) - 1};
     CHECK_CODE(join_token_parse(too_long, &parsed), STATUS_INVALID);

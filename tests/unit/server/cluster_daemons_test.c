@@ -197,7 +197,7 @@ static int tear_down(void **state)
 /* A bad token leaves nothing behind: the same node joins after it. */
 static void test_join(void **state)
 {
-    static const char wrong[] = "muster1.AAAA";
+    static const char wrong[] = "muster2.AAAA";
     const struct rpc_join params = {.token = slice_of(wrong)};
     struct connection_error error = {0};
     (void)state;

@@ -26,20 +26,14 @@ static uint64_t ask(size_t node, enum rpc_method method, const void *params, str
     return daemon_harness_ask(&nodes[node], &request, arena, result, error);
 }
 
-/* A token that names the members; a new cluster takes a moment to know that all can read one. */
-static void make_named_token(struct join_token *out)
+static void make_token(struct join_token *out)
 {
-    uint64_t deadline_ms = daemon_harness_now_ms() + PATIENCE_MS;
-    do {
-        struct arena arena = {0};
-        struct rpc_token_created created = {0};
-        CHECK(daemon_harness_now_ms() < deadline_ms);
-        CHECK_U64(
-            ask(0, RPC_CLUSTER_TOKEN_CREATE, &(struct rpc_token_create){0}, &arena, &created, NULL),
-            0);
-        CHECK_OK(join_token_parse(created.token, out));
-        arena_release(&arena);
-    } while (!out->named);
+    struct arena arena = {0};
+    struct rpc_token_created created = {0};
+    CHECK_U64(
+        ask(0, RPC_CLUSTER_TOKEN_CREATE, &(struct rpc_token_create){0}, &arena, &created, NULL), 0);
+    CHECK_OK(join_token_parse(created.token, out));
+    arena_release(&arena);
 }
 
 static uint64_t join(const struct join_token *token, struct connection_error *error)
@@ -76,7 +70,7 @@ static void test_joiner_wants_the_key(void **state)
     struct join_token token;
     struct connection_error error = {0};
     (void)state;
-    make_named_token(&token);
+    make_token(&token);
     struct join_token other = token;
     other.keys[0][0] ^= 1;
     CHECK_U64(join(&other, &error), RPC_UNREACHABLE);

@@ -143,7 +143,7 @@ test('cloud: changing an appliance warns of another host key, and going back kee
   const ssh = await site.endpoint('mx2', 'ssh');
   const trust = async (key: string) => {
     await site.call('appliance.remove', { name: 'mx2' });
-    await site.muster(['appliance', 'add', 'mx2', '--serial', SERIAL, '--host', ssh, '--host-key', key]);
+    await site.muster(['appliance', 'login', 'add', 'mx2', '--serial', SERIAL, '--host', ssh, '--host-key', key]);
   };
   const other = await site.endpoint('mx1', 'host_key');
   await trust(other);

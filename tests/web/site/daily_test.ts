@@ -100,7 +100,7 @@ test('daily: a number is the count of the search that it opens', async () => {
 test('daily: web requests have a report of their own, and are not shown as mail', async () => {
   await site.willChange();
   const login = ['--host', await site.endpoint('mx1', 'ssh'), '--host-key', await site.endpoint('mx1', 'host_key')];
-  await site.muster(['appliance', 'add', 'proxy1', '--serial', PROXY, ...login]);
+  await site.muster(['appliance', 'login', 'add', 'proxy1', '--serial', PROXY, ...login]);
   await site.visit({ who: 'analyst', at: 'reports?from=2026-11-01T00:00Z&until=2026-12-01T00:00Z' }, async page => {
     await page.getByRole('link', { name: 'Web', exact: true }).click();
     const link = page.getByRole('region', { name: 'Top blocked categories' }).locator('td.num a').first();

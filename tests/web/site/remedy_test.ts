@@ -85,7 +85,7 @@ for (const [report, value, dictionary, days] of [
 
 test('remedy: the blocklist says why, until when and where not, and unblocks', async () => {
   await contain();
-  await site.muster(['dictionary', 'add', 'bulk.example', '--expires', '30d', '--reason', 'Too much', '--yes']);
+  await site.muster(['blocklist', 'add', 'bulk.example', '--expires', '30d', '--reason', 'Too much', '--yes']);
   await site.appliance('mx2', { dictionaries: { machine: { muster_senders: ['^by hand$'], muster_urls: [] } } });
   await site.appliance('mx3', { denied: ['config'] });
   await site.visit({ at: 'blocklist', who: 'analyst' }, async page => {

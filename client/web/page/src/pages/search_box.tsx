@@ -130,8 +130,7 @@ function OfferLink({ offer }: { offer: Offer }) {
 export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; instead?: boolean }) {
   const rejected = offers.filter(one => one.change === 'connections');
   const meant = offers.filter(one => ['person', 'near_miss'].includes(one.change));
-  /* Only a node of 0.4.0 offers `counted`. */
-  const others = offers.filter(one => !rejected.includes(one) && !meant.includes(one) && one.change !== 'counted');
+  const others = offers.filter(one => !rejected.includes(one) && !meant.includes(one));
   const bar = (name: string, some: Offer[]) =>
     some.length > 0 && (
       <div class="bar offers">

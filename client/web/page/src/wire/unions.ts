@@ -41,7 +41,7 @@ type Unions = OfTables<{
   held_copy: { state: 'found' | 'guessed' | 'unsure' | 'gone' | 'unread' | 'no_access' };
   member: { lag: number | null; heard_ms_ago: number | null };
   offer: {
-    change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections' | 'counted';
+    change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections';
   };
   pivot_answer: { state: ActionState };
   record: { class: '' | RareClass | MailClass };
