@@ -150,7 +150,6 @@ add_room(server
         repair/restorer.c
         repair/scrubber.c
         repair/sealed_snapshot.c
-        repair/snapshot_facts.c
         repair/snapshot_verify.c
         repair/snapshotter.c
         repair/succession.c

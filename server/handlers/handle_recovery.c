@@ -238,20 +238,6 @@ static void begin_noted(struct call *note, struct slice bytes)
     call_release(call);
 }
 
-/* Call a method in the name of `call`'s caller, wherever the leader is. `answered` releases `call`. */
-static struct status call_leader(struct call *call, enum rpc_method method,
-                                 const struct codec *codec, const void *message,
-                                 call_answer answered)
-{
-    struct buffer params = {0};
-    struct status status = codec_encode(codec, CODEC_NAMES, message, &params);
-    if (!failed(status)) {
-        status = call_ask(call, method, buffer_slice(&params), &call->caller, answered);
-    }
-    buffer_release(&params);
-    return status;
-}
-
 /* A note waits while too few voters can write. It must end before the caller's deadline. */
 #define NOTE_DEADLINE_MS (RPC_DEADLINE_DEFAULT_MS - 2000U)
 
@@ -270,9 +256,18 @@ static const struct codec note_codec = CODEC(struct note, "note", note_fields);
 /* First the audit, then the snapshot. */
 struct status handle_snapshot_begin(struct call *call, const struct rpc_snapshot_begin *in)
 {
+    if (!in->pieces) {
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_PIECES_NEEDED());
+    }
     const struct note note = {slice_of(call->daemon->config.name), NOTE_DEADLINE_MS};
-    (void)in; /* It is for begin_noted(). */
-    return call_leader(call, RPC_SNAPSHOT_NOTE, &note_codec, &note, begin_noted);
+    struct buffer params = {0};
+    struct status status = codec_encode(&note_codec, CODEC_NAMES, &note, &params);
+    if (!failed(status)) {
+        status =
+            call_ask(call, RPC_SNAPSHOT_NOTE, buffer_slice(&params), &call->caller, begin_noted);
+    }
+    buffer_release(&params);
+    return status;
 }
 
 struct status handle_snapshot_folder(struct call *call, const struct rpc_empty *in)
@@ -286,20 +281,9 @@ struct status handle_snapshot_known(struct call *call, const struct rpc_snapshot
     return snapshotter_know(call->daemon->snapshotter, call, in);
 }
 
-static void on_reported(struct call *report, struct slice frame)
-{
-    (void)frame;
-    call_release(report->connection);
-}
-
 struct status handle_snapshot_read(struct call *call, const struct rpc_snapshot_read *in)
 {
-    struct rpc_snapshot_saved saved;
-    if (snapshotter_read(call->daemon->snapshotter, call, in, &saved)) {
-        /* If this fails, the status goes on naming the snapshot before. */
-        (void)call_leader(call, RPC_SNAPSHOT_SAVED, &rpc_snapshot_saved_codec, &saved, on_reported);
-    }
-    return OK;
+    return snapshotter_read(call->daemon->snapshotter, call, in);
 }
 
 struct status handle_snapshot_saved(struct call *call, const struct rpc_snapshot_saved *in)

@@ -1,5 +1,5 @@
 /*
- * The image in a snapshot file as one zstd frame. Blocking.
+ * Reading the image in a snapshot file of format 2 or 3, which is one zstd frame. Blocking.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,10 +12,6 @@
 #include "base/status.h"
 
 struct ZSTD_DCtx_s;
-
-/* Compress the whole file `image` to `out`, and say how large both are. */
-MUST_USE struct status image_compress(int image, int out, uint64_t *image_size,
-                                      uint64_t *compressed_size);
 
 /* The caller sets `out` and `left`, and zeroes the rest. */
 struct image_decompressor {

@@ -9,10 +9,12 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "catalogue/maintenance.h"
+#include "cluster/key_rotation.h"
 #include "node/identity.h"
 #include "node/view_text.h"
 #include "piece_seal.h"
-#include "snapshot_facts.h"
+#include "sealed_snapshot.h"
 
 struct piece_packer {
     struct store *store;
@@ -167,6 +169,60 @@ struct status piece_packer_step(struct piece_packer *packer, struct buffer *out)
     return piece.size == 0 ? OK : put_piece(packer, piece, out);
 }
 
+static uint64_t count_members(struct store *store, struct arena *arena)
+{
+    struct codec_list list = {0};
+    uint64_t count = 0;
+    if (failed(store_members(store, arena, &list))) {
+        return 0;
+    }
+    const struct member *all = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        count += all[i].standing != STANDING_REMOVED;
+    }
+    return count;
+}
+
+static struct status describe_state(struct store *store, struct arena *arena,
+                                    struct snapshot_header *header)
+{
+    struct cluster_view cluster;
+    struct export_view export;
+    struct status status = store_cluster(store, arena, &cluster);
+    if (!failed(status)) {
+        status = store_export(store, arena, &export);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    header->cluster_id = cluster.cluster_id;
+    header->cluster = cluster.name;
+    header->lineage = cluster.lineage;
+    header->index = store_applied_index(store);
+    header->version = slice_of(MUSTER_VERSION);
+    header->members = count_members(store, arena);
+    header->produced = export.produced;
+    header->pending = export.pending;
+    header->key_epoch = cluster.key_epoch;
+    return OK;
+}
+
+/* The backup is sealed to the keys that are valid in the state that it holds. */
+static struct status choose_keys(struct piece_packer *packer)
+{
+    struct backup_view backup = {0};
+    packer->sealing = (struct snapshot_sealing){
+        .cluster_key = keyring_find(&packer->keys, packer->header.key_epoch),
+        .is_key_exposed = key_is_retiring(packer->store, &packer->arena),
+    };
+    if (packer->sealing.cluster_key.size == 0) {
+        return fail_as(STATUS_BUSY, CODED_SNAPSHOT_KEY_ROTATED());
+    }
+    const struct status status = store_backup(packer->store, &packer->arena, &backup);
+    packer->sealing.lasting_keys = backup.keys;
+    return status;
+}
+
 struct status piece_packer_settle(struct piece_packer *packer, const struct identity *identity,
                                   const struct snapshot_header *origin)
 {
@@ -187,12 +243,8 @@ struct status piece_packer_settle(struct piece_packer *packer, const struct iden
     store_digest(packer->store, &digest);
     packer->header = *origin;
     packer->header.digest = view_digest(&digest, &packer->arena);
-    status = snapshot_facts_describe(packer->store, &packer->arena, &packer->header);
-    if (failed(status)) {
-        return status;
-    }
-    return snapshot_facts_sealing(packer->store, &packer->keys, packer->header.key_epoch,
-                                  &packer->arena, &packer->sealing);
+    status = describe_state(packer->store, &packer->arena, &packer->header);
+    return failed(status) ? status : choose_keys(packer);
 }
 
 enum packer_stage piece_packer_stage(const struct piece_packer *packer)

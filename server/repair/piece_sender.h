@@ -1,5 +1,5 @@
 /*
- * Giving out one backup of format 4 while it is made (piece_packer.h).
+ * Giving out one backup while it is made (piece_packer.h).
  *
  * A worker fills one buffer while the caller reads another, and pauses when both are full. So a backup needs no room on
  * the node's disk, and a slow caller keeps no read transaction open. A read is answered when there are bytes, or else at

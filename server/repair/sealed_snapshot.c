@@ -1,5 +1,5 @@
 /*
- * Snapshot files: sealing and opening.
+ * The keys of a snapshot file, and opening the body of formats 1 to 3.
  *
  * Each piece is bound to the hash of everything before the body and to its number, so that pieces of
  * two snapshots cannot be mixed, moved or left out.
@@ -11,9 +11,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <openssl/evp.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -95,72 +93,6 @@ static bool body_purpose(struct slice lead, char out[2 * SNAPSHOT_HASH_SIZE + 16
 
 /* ---- Sealing ---- */
 
-struct pack {
-    int out;
-    EVP_MD_CTX *hash;
-    struct secret body_key;
-    char purpose[2 * SNAPSHOT_HASH_SIZE + 16];
-};
-
-static struct status put(struct pack *pack, struct slice bytes)
-{
-    if (EVP_DigestUpdate(pack->hash, bytes.data, bytes.size) != 1) {
-        return fail(STATUS_NO_MEMORY, "hash the backup");
-    }
-    return file_write_all(pack->out, bytes);
-}
-
-static struct status put_pieces(struct pack *pack, int image, const struct snapshot_header *header)
-{
-    uint8_t plain[SNAPSHOT_PIECE_SIZE];
-    uint8_t nonce[SEAL_NONCE_SIZE];
-    struct buffer sealed = {0};
-    struct status status = OK;
-    for (uint64_t i = 0; i < snapshot_piece_count(header) && !failed(status); i++) {
-        size_t size = snapshot_piece_size(header, i) - SNAPSHOT_PIECE_OVERHEAD;
-        struct seal_purpose purpose = seal_purpose_of(slice_of(pack->purpose), i);
-        random_bytes(nonce, sizeof nonce);
-        buffer_clear(&sealed);
-        status = snapshot_read_at(image, plain, size, i * SNAPSHOT_PIECE_SIZE);
-        if (!failed(status)) {
-            status =
-                seal_close(secret_slice(&pack->body_key), (uint32_t)header->key_epoch, &purpose,
-                           nonce, (struct slice){.data = plain, .size = size}, &sealed);
-        }
-        if (!failed(status)) {
-            status = put(pack, buffer_slice(&sealed));
-        }
-    }
-    secret_wipe(plain, sizeof plain);
-    buffer_release(&sealed);
-    return status;
-}
-
-static struct status put_all(struct pack *pack, int image, const struct snapshot_header *header)
-{
-    struct buffer lead = {0};
-    uint8_t hash[SNAPSHOT_HASH_SIZE];
-    struct status status = snapshot_header_encode(header, &lead);
-    if (!failed(status) && (!body_purpose(buffer_slice(&lead), pack->purpose) ||
-                            EVP_DigestInit_ex(pack->hash, EVP_sha256(), NULL) != 1)) {
-        status = fail(STATUS_NO_MEMORY, "hash the backup");
-    }
-    if (!failed(status)) {
-        status = put(pack, buffer_slice(&lead));
-    }
-    if (!failed(status)) {
-        status = put_pieces(pack, image, header);
-    }
-    if (!failed(status) && EVP_DigestFinal_ex(pack->hash, hash, NULL) != 1) {
-        status = fail(STATUS_NO_MEMORY, "hash the backup");
-    }
-    if (!failed(status)) {
-        status = file_write_all(pack->out, (struct slice){.data = hash, .size = sizeof hash});
-    }
-    buffer_release(&lead);
-    return failed(status) ? status : sync_file(pack->out);
-}
-
 /* Move what `status` says was sealed into the arena. */
 static struct status keep_sealed(struct status status, struct buffer *sealed, struct arena *arena,
                                  struct slice *out)
@@ -216,32 +148,6 @@ struct status snapshot_make_keys(const struct snapshot_sealing *sealing, struct 
         return status;
     }
     return seal_to_temporary(keys, arena, header);
-}
-
-struct status snapshot_pack(int image, const struct snapshot_sealing *sealing, struct arena *arena,
-                            struct snapshot_header *header, int out)
-{
-    struct stat file;
-    struct secret keys = {0};
-    struct pack pack = {.out = out, .hash = EVP_MD_CTX_new()};
-    if (pack.hash == NULL || fstat(image, &file) != 0 || file.st_size <= 0) {
-        EVP_MD_CTX_free(pack.hash);
-        return fail(STATUS_IO, "inspect the image");
-    }
-    if (header->compressed_size == 0) {
-        header->image_size = (uint64_t)file.st_size;
-    }
-    struct status status = snapshot_make_keys(sealing, arena, header, &keys);
-    if (!failed(status)) {
-        status = snapshot_body_key(header, secret_slice(&keys), &pack.body_key);
-    }
-    if (!failed(status)) {
-        status = put_all(&pack, image, header);
-    }
-    secret_release(&keys);
-    secret_release(&pack.body_key);
-    EVP_MD_CTX_free(pack.hash);
-    return failed(status) ? wrap(status, "write the backup") : OK;
 }
 
 /* ---- Opening ---- */

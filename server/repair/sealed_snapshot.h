@@ -1,6 +1,7 @@
 /*
- * Sealing an image of the state into a snapshot file, and opening one (protocol/snapshot.h has the
- * format). Blocking; for a worker thread, or for the time between two lives of the daemon.
+ * Making and opening the keys of a snapshot file, and opening the body of formats 1 to 3
+ * (protocol/snapshot.h has the formats). Blocking; for a worker thread, or for the time between two
+ * lives of the daemon.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,7 +19,7 @@ struct slice snapshot_lasting_key(struct slice recovery_key);
 /* Who can open a snapshot. */
 struct snapshot_sealing {
     struct slice cluster_key;
-    /* struct backup_key. Without any, the file cannot have format 3. */
+    /* struct backup_key. */
     struct codec_list lasting_keys;
     /* Somebody who shall not open it may know the cluster key. Needs lasting keys to have an effect. */
     bool is_key_exposed;
@@ -32,14 +33,6 @@ MUST_USE struct status snapshot_make_keys(const struct snapshot_sealing *sealing
 /* The key of all that follows the header. */
 MUST_USE struct status snapshot_body_key(const struct snapshot_header *header, struct slice keys,
                                          struct secret *out);
-
-/*
- * Write a whole snapshot of the image to `out`, and sync it. Of `header` format, image_size, salt
- * and the keys are set here; they point into `arena`. If `image` is compressed, the caller sets
- * image_size and compressed_size (image_compress()).
- */
-MUST_USE struct status snapshot_pack(int image, const struct snapshot_sealing *sealing,
-                                     struct arena *arena, struct snapshot_header *header, int out);
 
 /* The keys of a snapshot: its cluster key, from format 3 on followed by its file key. STATUS_INVALID:
  * the recovery key does not open it. */

@@ -16,7 +16,7 @@
 #include "base/x509.h"
 #include "fuzz_input.h"
 #include "key_wrap.h"
-#include "sealed_snapshot.h"
+#include "old_backup.h"
 #include "store/seal.h"
 
 #define BYTES_MAX 4096
@@ -127,43 +127,6 @@ static size_t size_of(int fd)
     return (size_t)file.st_size;
 }
 
-/* Two pieces and a bit, packed once; header and salt are the same for the whole run. */
-static const struct buffer *snapshot_whole(void)
-{
-    static struct buffer whole;
-    static char image[2 * SNAPSHOT_PIECE_SIZE + 77];
-    if (whole.size > 0) {
-        return &whole;
-    }
-    struct arena arena = {0};
-    struct snapshot_header header = {.cluster_id = slice_of(CLUSTER),
-                                     .cluster = slice_of("c"),
-                                     .lineage = 1,
-                                     .index = 7,
-                                     .term = 2,
-                                     .taken_at_ms = 5,
-                                     .node = slice_of("a"),
-                                     .version = slice_of("0.1"),
-                                     .digest = slice_of("7:ab"),
-                                     .members = 3,
-                                     .produced = 10,
-                                     .pending = 4,
-                                     .key_epoch = 1};
-    for (size_t i = 0; i < sizeof image; i++) {
-        image[i] = (char)(i * 31 + i / 4096);
-    }
-    int in = fuzz_file(0, (struct slice){.data = image, .size = sizeof image});
-    int out = fuzz_file(1, (struct slice){.data = "", .size = 0});
-    const struct snapshot_sealing sealing = {.cluster_key = key_of(4)};
-    fuzz_ok(snapshot_pack(in, &sealing, &arena, &header, out));
-    size_t size = size_of(out);
-    fuzz_must(buffer_try_reserve(&whole, size) && pread(out, whole.data, size, 0) == (ssize_t)size,
-              "the snapshot can be read");
-    whole.size = size;
-    arena_release(&arena);
-    return &whole;
-}
-
 /* One patch anywhere: a small one says only where in 64 KiB, so the first byte tells the rest. */
 static bool patch_snapshot(struct fuzz_input *input, const struct buffer *whole, uint8_t *bytes,
                            size_t *size)
@@ -180,15 +143,19 @@ static bool patch_snapshot(struct fuzz_input *input, const struct buffer *whole,
 static void try_snapshot(struct fuzz_input *input)
 {
     static uint8_t bytes[4 * SNAPSHOT_PIECE_SIZE];
-    const struct buffer *whole = snapshot_whole();
+    static struct buffer whole;
+    static struct secret keys;
+    if (whole.size == 0) {
+        fuzz_ok(old_backup_read(OLD_BACKUP_PATH(1), &whole, &keys));
+    }
     unsigned how = fuzz_u8(input);
     unsigned hash_size = 0;
     size_t size = 0;
-    bool same = patch_snapshot(input, whole, bytes, &size);
+    bool same = patch_snapshot(input, &whole, bytes, &size);
     if (how != 0 && size > SNAPSHOT_HASH_SIZE) { /* As a forger would leave it. */
         size_t at = size - SNAPSHOT_HASH_SIZE;
         fuzz_must(EVP_Digest(bytes, at, bytes + at, &hash_size, EVP_sha256(), NULL) == 1, "a hash");
-        same = size == whole->size && memcmp(bytes, whole->data, size) == 0;
+        same = size == whole.size && memcmp(bytes, whole.data, size) == 0;
     }
     int in = fuzz_file(2, (struct slice){.data = bytes, .size = size});
     int out = fuzz_file(3, (struct slice){.data = "", .size = 0});
@@ -197,13 +164,13 @@ static void try_snapshot(struct fuzz_input *input)
     struct status status = snapshot_check(in, &arena, &header);
     arena_release(&arena);
     if (!failed(status)) {
-        status = snapshot_unpack(in, key_of(4), out);
+        status = snapshot_unpack(in, secret_slice(&keys), out);
     }
     fuzz_must(failed(status) != same, "a snapshot opens if nothing of it was changed");
     if (failed(status)) {
         fuzz_fails_as(status, refused);
     } else {
-        fuzz_must(size_of(out) == 2 * SNAPSHOT_PIECE_SIZE + 77, "its image is whole");
+        fuzz_must(size_of(out) == OLD_BACKUP_IMAGE_SIZE, "its image is whole");
     }
 }
 

@@ -63,8 +63,7 @@ static struct status read_back(struct backup_save *save, const struct draft_file
 /* After a failed attempt, the node needs a moment to notice that the connection has ended. */
 static struct status begin(struct backup_save *save, struct rpc_snapshot_begun *out)
 {
-    const struct rpc_snapshot_begin asked = {
-        .compressed = true, .lasting = true, .pieces = true, .restored = true};
+    const struct rpc_snapshot_begin asked = {.pieces = true, .restored = true};
     const uint64_t deadline_ms = clock_monotonic_ms() + ABANDON_PATIENCE_MS;
     for (;; cmd_pause(ABANDON_LOOK_MS)) {
         const struct status status =

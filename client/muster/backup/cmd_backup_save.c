@@ -39,13 +39,17 @@
 /* As many as a folder keeps by default. In a larger one, the files take turns. */
 #define WHOLE_READS_MAX 7U
 
-/* The exit code. A node before 0.7.0 tells nothing. */
+/* The exit code. */
 static int ask_node(struct cli *cli, struct rpc_snapshot_folder *out)
 {
     struct connection_error error;
     if (failed(cli_try_patiently(cli, RPC_SNAPSHOT_FOLDER, &(struct rpc_empty){0}, out, &error))) {
-        *out = (struct rpc_snapshot_folder){0};
-        return error.code == RPC_UNKNOWN_METHOD ? 0 : cli_explain(cli, &error);
+        return cli_explain(cli, &error);
+    }
+    if (out->piece_folder.size == 0) {
+        return cli_explain_status(
+            cli, fail(STATUS_REFUSED, "this node offers only a backup format from before 0.7.0\n"
+                                      "Save the backup with the tool of the node's release."));
     }
     out->piece_folder = arena_copy(&cli->values_arena, out->piece_folder);
     return 0;
@@ -268,7 +272,7 @@ static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
     snapshot_folder_sweep(folder);
     struct backup_save save = {.cli = cli, .path = path, .room = backup_room_of(folder, &told)};
     struct night_folder nights = {.path = folder, .piece_folder = told.piece_folder};
-    if (told.piece_folder.size == 0 || !night_folder_is_incremental(folder)) {
+    if (!night_folder_is_incremental(folder)) {
         exit_code = add_whole_file(&save, folder, keep);
     } else {
         const struct status status = night_folder_open(&nights);

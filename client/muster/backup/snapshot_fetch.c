@@ -15,13 +15,11 @@
 #include "pack_writer.h"
 #include "protocol/methods.h"
 
-#define LOOK_MS 200U
 #define PATIENCE_MS 600000U /* Without progress. */
 #define END_SIZE_MAX                                                                               \
     (SNAPSHOT_FRONT_SIZE + (size_t)SNAPSHOT_PIECES_MAX * (STORED_NAME_SIZE + STORED_KEY_SIZE))
 
 struct fetch {
-    bool has_pieces;
     int fd;
     struct rpc_snapshot_read read;
     uint64_t work_ms;
@@ -55,9 +53,6 @@ static struct status take_pieces(struct fetch *fetch, struct slice bytes)
 
 static struct status take_bytes(struct fetch *fetch, const struct rpc_snapshot_part *part)
 {
-    if (!fetch->has_pieces) {
-        return backup_room_write(&fetch->writer.room, fetch->fd, part->bytes);
-    }
     size_t size = part->bytes.size;
     if (part->ready) {
         size = number_min(size, number_minus(part->lead_offset, fetch->read.offset));
@@ -80,13 +75,7 @@ static struct status take_part(struct fetch *fetch, const struct rpc_snapshot_pa
     }
     const struct status status = part->bytes.size > 0 ? take_bytes(fetch, part) : OK;
     fetch->read.offset += part->bytes.size;
-    if (fetch->has_pieces) {
-        progress_measure(&fetch->progress, "Saving", part->walked_size, part->state_size);
-    } else if (part->ready) {
-        progress_measure(&fetch->progress, "Saving", fetch->read.offset, part->size);
-    } else {
-        cmd_pause(LOOK_MS);
-    }
+    progress_measure(&fetch->progress, "Saving", part->walked_size, part->state_size);
     return status;
 }
 
@@ -143,7 +132,7 @@ static struct status tell_known(struct cli *cli, uint64_t id, const struct piece
 static struct status read_parts(struct cli *cli, struct fetch *fetch,
                                 struct connection_error *error)
 {
-    struct status status = fetch->has_pieces ? seek(fetch->fd, SNAPSHOT_FRONT_SIZE) : OK;
+    struct status status = seek(fetch->fd, SNAPSHOT_FRONT_SIZE);
     for (bool is_whole = false; !is_whole && !failed(status);) {
         struct rpc_snapshot_part part = {0};
         status = cli_try(cli, RPC_SNAPSHOT_READ, &fetch->read, &part, error);
@@ -153,7 +142,7 @@ static struct status read_parts(struct cli *cli, struct fetch *fetch,
         is_whole = part.ready && fetch->read.offset >= part.size;
         arena_reset(&cli->arena);
     }
-    if (!failed(status) && fetch->has_pieces) {
+    if (!failed(status)) {
         status = write_end(fetch, &cli->arena);
     }
     progress_end(&fetch->progress);
@@ -166,7 +155,6 @@ struct status snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *b
 {
     const struct piece_index *pieces = target->pieces;
     struct fetch fetch = {
-        .has_pieces = begun->pieces,
         .fd = target->fd,
         .read = {.id = begun->id},
         .deadline_ms = clock_monotonic_ms() + PATIENCE_MS,
@@ -174,8 +162,7 @@ struct status snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *b
                    .folder = pieces != NULL ? pieces->folder : NULL,
                    .fd = target->fd},
     };
-    struct status status =
-        begun->pieces && pieces != NULL ? tell_known(cli, begun->id, pieces, call_error) : OK;
+    struct status status = pieces != NULL ? tell_known(cli, begun->id, pieces, call_error) : OK;
     if (!failed(status)) {
         status = read_parts(cli, &fetch, call_error);
     }

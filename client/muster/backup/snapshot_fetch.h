@@ -14,7 +14,7 @@
 struct snapshot_target {
     /* An empty file. */
     int fd;
-    /* If not NULL, a backup of format 4 becomes a night: the pieces that this folder lacks go into new packs there. */
+    /* If not NULL, the backup becomes a night: the pieces that this folder lacks go into new packs there. */
     const struct piece_index *pieces;
     struct backup_room room;
 };

@@ -10,10 +10,13 @@ import base64
 import hashlib
 import json
 import os
+import pathlib
 import resource
 import signal
 import subprocess
 import time
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger
@@ -25,6 +28,9 @@ from testenv.wait import Failure, check, check_equal, wait_for
 ERROR, REFUSED = 1, 3  # Exit codes.
 KEYS_MAX = 16
 RECORDS = 200
+# tests/unit/server/old_backup.h describes these backups.
+GOLDEN = pathlib.Path(__file__).parents[2] / "unit/server/golden"
+GOLDEN_RECORDS = 200
 
 
 def iso(at_ms):
@@ -142,28 +148,10 @@ def first_key(cluster, safe):
     safe.verify("first", safe.members_part("key"))
 
 
-def save_image(node, **asked):
-    """As a program does that knows no pieces."""
-    begun, data = node.call("snapshot.begin", {"compressed": True, **asked}), bytearray()
-
-    def is_whole():
-        part = node.call("snapshot.read", {"id": begun["id"], "offset": len(data)})
-        data.extend(part["bytes"])
-        return part["ready"] and len(data) == part["size"]
-    wait_for("the snapshot is read", is_whole, 60)
-    return data
-
-
-def damaged(cluster, safe):
+def damaged(safe):
     check("checksum" in safe.verify(safe.write("flipped", spoil(safe.path("first"))), "key", ERROR), "a flipped piece")
     check("changed or moved" in safe.verify(safe.write("forged", spoil(safe.path("first"), True)), "key", ERROR),
           "a forged piece")
-    data = save_image(cluster.leader(), lasting=True)
-    check_equal("the format for a program of 0.6.0", safe.header(safe.write("image", data))["format"], 3)
-    data[len(data) // 2] ^= 1
-    check("checksum" in safe.verify(safe.write("flipped", data), "key", ERROR), "a flipped bit")
-    data[-32:] = hashlib.sha256(data[:-32]).digest()
-    check("changed or moved" in safe.verify(safe.write("forged", data), "key", ERROR), "a fitting checksum")
 
 
 def members_change(world, cluster, safe):
@@ -186,15 +174,13 @@ def members_change(world, cluster, safe):
     check_equal("after two rotations", wait_backup(cluster, key="lasting"), {})
 
 
-def older_program(cluster, safe):
-    """It asks for no lasting key, and reports no end."""
+def no_lasting_key(cluster, safe):
+    """The last backup names no recovery key, and no saved key is of its cluster key."""
     node = cluster.followers()[0]
-    data = save_image(node)
+    node.call("snapshot.saved", {"node": node.name, "key_epoch": wait_rotated(cluster)})
     problems = wait_backup(cluster, node=node.name)
-    check("no valid recovery key opens" in problems["recovery-key"], f"after an older program's snapshot: {problems}")
-    safe.verify(safe.write("older", data), "key", REFUSED)
+    check("no valid recovery key opens" in problems["recovery-key"], f"after such a backup: {problems}")
     safe.write("second", node.call("cluster.recovery_key")["key"].encode())
-    safe.verify("older", "second")
     check_equal("with the key of its time", wait_backup(cluster, key="lasting"), {})
 
 
@@ -216,16 +202,12 @@ def restore(world, cluster, safe):
     fresh = start_alone(world, cluster, "n")
     restoring = ("snapshot", "restore", safe.path("early"), "--recovery-key-file", safe.path("key"))
     told = fresh.muster(*restoring[:2], safe.path("forged"), *restoring[3:], "--yes", expect=ERROR)
-    check("changed or moved" in told, f"a forged image: {told}")
+    check("changed or moved" in told, f"a forged piece: {told}")
     check("FILE --recovery-key-file KEY --yes" in fresh.muster(*restoring), "the dry run's advice lacks the key")
     fresh.muster(*restoring, "--yes")
     cluster.nodes = [fresh]
     check_equal("the cluster key after the restore", wait_rotated(cluster), 2)
     safe.save(fresh, "restored")
-    fresh.stop()
-    fresh = start_alone(world, cluster, "i")
-    fresh.muster("snapshot", "restore", safe.path("image"), "--recovery-key-file", safe.path("key"), "--yes")
-    check_equal("records of format 3", fresh.call("export.status")["produced"], RECORDS)
     fresh.stop()
     fresh = start_alone(world, cluster, "m")
     fresh.muster("snapshot", "restore", safe.path("recovered"), "--recovery-key-file", safe.path("key"), "--yes")
@@ -283,13 +265,43 @@ def test_one_recovery_key_opens_every_snapshot(world: World) -> None:
     cluster.add_credentials()
     Ledger(cluster).feed(RECORDS, 1).join()
     first_key(cluster, safe)
-    damaged(cluster, safe)
+    damaged(safe)
     members_change(world, cluster, safe)
-    older_program(cluster, safe)
+    no_lasting_key(cluster, safe)
     recover(cluster, safe)
     restore(world, cluster, safe)
-    for name in ("early", "first", "image", "joined", "removed", "rotated", "alone", "recovered", "restored",
-                 "restored again"):
+    for name in ("early", "first", "joined", "removed", "rotated", "alone", "recovered", "restored", "restored again"):
         safe.verify(name, "key")
     replace(cluster, safe)
     overdue(world, cluster, safe)
+
+
+@pytest.mark.parametrize("number", (1, 2, 3))
+def test_an_old_format_is_verified_and_restored(world: World, number: int) -> None:
+    node, safe = Cluster(world, 1).nodes[0], Safe(world)
+    node.start_alone()
+    data = bytearray(read(GOLDEN / f"format_{number}.snapshot"))
+    safe.write("key", read(GOLDEN / "recovery.key"))
+    check_equal("the format", safe.header(safe.write("old", data))["format"], number)
+    safe.verify("old", "key")
+    safe.verify("old", safe.members_part("key"))
+    safe.verify("old", safe.fetch(node, "foreign"), REFUSED)
+
+    data[len(data) // 2] ^= 1
+    check("checksum" in safe.verify(safe.write("flipped", data), "key", ERROR), "a flipped bit")
+    data[-32:] = hashlib.sha256(data[:-32]).digest()
+    check("changed or moved" in safe.verify(safe.write("forged", data), "key", ERROR), "a fitting checksum")
+    options = ("--recovery-key-file", safe.path("key"), "--yes")
+    told = node.muster("snapshot", "restore", safe.path("forged"), *options, expect=ERROR)
+    check("changed or moved" in told, f"a forged image: {told}")
+
+    node.muster("snapshot", "restore", safe.path("old"), *options)
+    check_equal("the records", node.call("export.status")["produced"], GOLDEN_RECORDS)
+
+
+def test_a_backup_without_pieces_is_refused(world: World) -> None:
+    node = Cluster(world, 1).nodes[0]
+    node.start_alone()
+    check_refused(node.call, ("snapshot.begin", {"compressed": True, "lasting": True}), "only in pieces")
+    check(node.call("snapshot.begin", {"compressed": True, "lasting": True, "pieces": True})["pieces"],
+          "the tool of 0.8.0 is not told that pieces follow")

@@ -1,6 +1,6 @@
 /*
- * Snapshot files: what was packed unpacks to the same bytes at every size about a piece's edge;
- * a change anywhere is found, by the checksum or, if that was made to fit, by the key.
+ * Snapshot files: who can open their keys; that files of formats 1 to 3 open; and that a change
+ * anywhere in those is found, by the checksum or, if that was made to fit, by the key.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,11 +13,14 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <zstd.h>
 
 #include "base/hex.h"
 #include "base/random.h"
+#include "base/text.h"
 #include "image_compression.h"
 #include "lasting_key.h"
+#include "old_backup.h"
 #include "scratch.h"
 #include "store/seal.h"
 
@@ -27,11 +30,6 @@ static const uint8_t other_bytes[SEAL_KEY_SIZE] = {9};
 static struct slice cluster_key(void)
 {
     return (struct slice){.data = key_bytes, .size = sizeof key_bytes};
-}
-
-static struct snapshot_sealing by_cluster_key(void)
-{
-    return (struct snapshot_sealing){.cluster_key = cluster_key()};
 }
 
 static int make_file(const char *folder, const char *name)
@@ -74,21 +72,22 @@ static struct snapshot_header make_header(void)
         .members = 3,
         .produced = 10,
         .pending = 4,
+        .image_size = 100,
         .key_epoch = 1,
+        .pieces = 1,
+        .piece_folder = slice_of("0123456789abcdef"),
     };
 }
 
-static int make_snapshot(const char *folder, size_t size)
+/* A copy of an old backup, which the test may change. */
+static int copy_backup(const char *folder, const char *path, struct secret *keys)
 {
-    struct arena arena = {0};
-    struct snapshot_header header = make_header();
-    int image = make_image(folder, size);
-    int out = make_file(folder, "snapshot");
-    const struct snapshot_sealing sealing = by_cluster_key();
-    CHECK_OK(snapshot_pack(image, &sealing, &arena, &header, out));
-    (void)close(image);
-    arena_release(&arena);
-    return out;
+    struct buffer bytes = {0};
+    int fd = make_file(folder, "snapshot");
+    CHECK_OK(old_backup_read(path, &bytes, keys));
+    CHECK_OK(file_write_all(fd, buffer_slice(&bytes)));
+    buffer_release(&bytes);
+    return fd;
 }
 
 static size_t size_of(int fd)
@@ -117,83 +116,81 @@ static void write_checked(int fd, uint8_t *bytes, size_t size)
     CHECK(pwrite(fd, bytes, size, 0) == (ssize_t)size);
 }
 
-/* A compressed snapshot of `image`, whose header is wrong about the image's size by `error`. */
-static int make_compressed(const char *folder, int image, int error)
+/* Decompress as a file's pieces do it, with `due` as the size that the header says. */
+static struct status decompress(struct slice frame, size_t due, int out)
 {
-    struct arena arena = {0};
-    struct snapshot_header header = make_header();
-    int body = make_file(folder, "body");
-    int out = make_file(folder, "snapshot");
-    CHECK_OK(image_compress(image, body, &header.image_size, &header.compressed_size));
-    header.image_size = (uint64_t)((int64_t)header.image_size + error);
-    const struct snapshot_sealing sealing = by_cluster_key();
-    CHECK_OK(snapshot_pack(body, &sealing, &arena, &header, out));
-    (void)close(body);
-    arena_release(&arena);
-    return out;
+    struct image_decompressor decompressor = {.out = out, .left = due};
+    struct status status = OK;
+    while (frame.size > 0 && !failed(status)) {
+        const size_t size = frame.size < SNAPSHOT_PIECE_SIZE ? frame.size : SNAPSHOT_PIECE_SIZE;
+        status = image_decompress(&decompressor, (struct slice){frame.data, size});
+        frame = slice_after(frame, size);
+    }
+    const struct status ended = image_decompress_end(&decompressor);
+    return failed(status) ? status : ended;
 }
 
 static void test_compressed(void **state)
 {
-    uint8_t noise[3 * SNAPSHOT_PIECE_SIZE];
-    const size_t size = 32 * (size_t)SNAPSHOT_PIECE_SIZE;
+    static uint8_t plain[32 * SNAPSHOT_PIECE_SIZE];
+    static uint8_t packed[sizeof plain / 4];
     char folder[SCRATCH_PATH_SIZE];
     (void)state;
     scratch_make(folder);
-    int image = make_image(folder, size);
-    random_bytes(noise, sizeof noise);
-    CHECK(pwrite(image, noise, sizeof noise, 1000) == (ssize_t)sizeof noise);
-    int snapshot = make_compressed(folder, image, 0);
+    random_bytes(plain + 1000, (size_t)3 * SNAPSHOT_PIECE_SIZE);
+    const struct slice frame = {packed,
+                                ZSTD_compress(packed, sizeof packed, plain, sizeof plain, 1)};
     int out = make_file(folder, "out");
-    CHECK(size_of(snapshot) > sizeof noise && size_of(snapshot) < size / 4);
-    CHECK_OK(snapshot_unpack(snapshot, cluster_key(), out));
-    CHECK_U64(size_of(out), size);
-    uint8_t *left = content_of(out);
-    uint8_t *right = content_of(image);
-    CHECK(memcmp(left, right, size) == 0);
-    free(left);
-    free(right);
-    for (int error = -1; error <= 1; error += 2) {
-        (void)close(snapshot);
-        snapshot = make_compressed(folder, image, error);
-        CHECK_CODE(snapshot_unpack(snapshot, cluster_key(), -1), STATUS_CORRUPT);
-    }
-    (void)close(snapshot);
-    (void)close(image);
+    CHECK(ZSTD_isError(frame.size) == 0);
+    CHECK_OK(decompress(frame, sizeof plain, out));
+    uint8_t *bytes = content_of(out);
+    CHECK(size_of(out) == sizeof plain && memcmp(bytes, plain, sizeof plain) == 0);
+    free(bytes);
+    CHECK_CODE(decompress(frame, sizeof plain - 1, -1), STATUS_CORRUPT);
+    CHECK_CODE(decompress(frame, sizeof plain + 1, -1), STATUS_CORRUPT);
     (void)close(out);
     scratch_remove(folder);
 }
 
 static void test_sizes(void **state)
 {
-    static const size_t sizes[] = {1,
-                                   4096,
-                                   SNAPSHOT_PIECE_SIZE - 1,
-                                   SNAPSHOT_PIECE_SIZE,
-                                   SNAPSHOT_PIECE_SIZE + 1,
-                                   3 * SNAPSHOT_PIECE_SIZE + 5};
+    static const struct {
+        uint64_t body_size;
+        uint64_t count;
+        size_t last_size;
+    } rows[] = {{1, 1, 1}, {65535, 1, 65535}, {65536, 1, 65536}, {65537, 2, 1}, {196613, 4, 5}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct snapshot_header header = {.image_size = rows[i].body_size};
+        CHECK_U64(snapshot_piece_count(&header), rows[i].count);
+        CHECK_U64(snapshot_piece_size(&header, rows[i].count - 1),
+                  rows[i].last_size + SEAL_OVERHEAD);
+    }
+}
+
+static void test_formats(void **state)
+{
+    static const char *const paths[] = {OLD_BACKUP_PATH(1), OLD_BACKUP_PATH(2), OLD_BACKUP_PATH(3)};
     char folder[SCRATCH_PATH_SIZE];
     (void)state;
     scratch_make(folder);
-    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
         struct arena arena = {0};
+        struct secret keys = {0};
         struct snapshot_header header;
-        int snapshot = make_snapshot(folder, sizes[i]);
-        int image = make_image(folder, sizes[i]);
+        int snapshot = copy_backup(folder, paths[i], &keys);
         int out = make_file(folder, "out");
         CHECK_OK(snapshot_check(snapshot, &arena, &header));
-        CHECK_U64(header.image_size, sizes[i]);
+        CHECK_U64(header.format, i + 1);
         CHECK_SLICE(header.cluster, slice_of("office"));
-        CHECK_OK(snapshot_unpack(snapshot, cluster_key(), out));
-        CHECK_U64(size_of(out), sizes[i]);
-        uint8_t *left = content_of(out);
-        uint8_t *right = content_of(image);
-        CHECK(memcmp(left, right, sizes[i]) == 0);
-        free(left);
-        free(right);
+        CHECK_OK(snapshot_unpack(snapshot, secret_slice(&keys), out));
+        CHECK_U64(size_of(out), OLD_BACKUP_IMAGE_SIZE);
+        /* The body's key comes from the last key. In format 3, that is not the cluster key. */
+        ((uint8_t *)keys.pages)[keys.size - 1] ^= 1U;
+        CHECK_CODE(snapshot_unpack(snapshot, secret_slice(&keys), -1), STATUS_CORRUPT);
         (void)close(snapshot);
-        (void)close(image);
         (void)close(out);
+        secret_release(&keys);
         arena_release(&arena);
     }
     scratch_remove(folder);
@@ -204,7 +201,8 @@ static void test_changed(void **state)
     char folder[SCRATCH_PATH_SIZE];
     (void)state;
     scratch_make(folder);
-    int fd = make_snapshot(folder, SNAPSHOT_PIECE_SIZE + 100);
+    struct secret keys = {0};
+    int fd = copy_backup(folder, OLD_BACKUP_PATH(1), &keys);
     size_t size = size_of(fd);
     uint8_t *bytes = content_of(fd);
     for (size_t at = 0; at < size; at += at < 400 ? 1 : 997) {
@@ -215,14 +213,15 @@ static void test_changed(void **state)
         CHECK(failed(snapshot_check(fd, &arena, &header)));
         if (at < size - SNAPSHOT_HASH_SIZE) {
             write_checked(fd, bytes, size);
-            CHECK(failed(snapshot_unpack(fd, cluster_key(), -1)));
+            CHECK(failed(snapshot_unpack(fd, secret_slice(&keys), -1)));
         }
         bytes[at] ^= 0x40;
         arena_release(&arena);
     }
     write_checked(fd, bytes, size);
-    CHECK_OK(snapshot_unpack(fd, cluster_key(), -1));
+    CHECK_OK(snapshot_unpack(fd, secret_slice(&keys), -1));
     free(bytes);
+    secret_release(&keys);
     (void)close(fd);
     scratch_remove(folder);
 }
@@ -232,7 +231,8 @@ static void test_cut(void **state)
     char folder[SCRATCH_PATH_SIZE];
     (void)state;
     scratch_make(folder);
-    int fd = make_snapshot(folder, 5000);
+    struct secret keys = {0};
+    int fd = copy_backup(folder, OLD_BACKUP_PATH(2), &keys);
     size_t size = size_of(fd);
     for (size_t left = size; left > 0; left -= left > 600 ? 500 : 1) {
         struct arena arena = {0};
@@ -241,6 +241,7 @@ static void test_cut(void **state)
         CHECK(failed(snapshot_check(fd, &arena, &header)));
         arena_release(&arena);
     }
+    secret_release(&keys);
     (void)close(fd);
     scratch_remove(folder);
 }
@@ -255,7 +256,8 @@ static void test_moved(void **state)
     size_t lead_size = 0;
     (void)state;
     scratch_make(folder);
-    int fd = make_snapshot(folder, (size_t)2 * SNAPSHOT_PIECE_SIZE);
+    struct secret keys = {0};
+    int fd = copy_backup(folder, OLD_BACKUP_PATH(1), &keys);
     size_t size = size_of(fd);
     uint8_t *bytes = content_of(fd);
     struct slice all = {.data = bytes, .size = size};
@@ -264,18 +266,19 @@ static void test_moved(void **state)
     memcpy(bytes + lead_size, bytes + lead_size + sizeof kept, sizeof kept);
     memcpy(bytes + lead_size + sizeof kept, kept, sizeof kept);
     write_checked(fd, bytes, size);
-    CHECK_CODE(snapshot_unpack(fd, cluster_key(), -1), STATUS_CORRUPT);
+    CHECK_CODE(snapshot_unpack(fd, secret_slice(&keys), -1), STATUS_CORRUPT);
     free(bytes);
     arena_release(&arena);
+    secret_release(&keys);
     (void)close(fd);
     scratch_remove(folder);
 }
 
 static void test_keys(void **state)
 {
-    char folder[SCRATCH_PATH_SIZE];
     struct arena arena = {0};
-    struct snapshot_header header;
+    struct snapshot_header header = make_header();
+    struct secret keys = {0};
     struct secret recovery = {0};
     struct secret foreign = {0};
     struct secret opened = {0};
@@ -283,19 +286,17 @@ static void test_keys(void **state)
     struct buffer text = {0};
     struct slice other = {.data = other_bytes, .size = sizeof other_bytes};
     (void)state;
-    scratch_make(folder);
-    int fd = make_snapshot(folder, 100);
-    CHECK_OK(snapshot_check(fd, &arena, &header));
+    const struct snapshot_sealing sealing = {.cluster_key = cluster_key()};
+    CHECK_OK(snapshot_make_keys(&sealing, &arena, &header, &keys));
     CHECK_OK(snapshot_recovery_key(cluster_key(), &recovery));
     CHECK_OK(snapshot_recovery_key(other, &foreign));
     CHECK(!secret_equal(secret_slice(&recovery), cluster_key()));
     CHECK_OK(recovery_key_format(secret_slice(&recovery), &text));
     CHECK_OK(recovery_key_parse(buffer_slice(&text), &parsed));
     CHECK_OK(snapshot_open_key(&header, secret_slice(&parsed), &opened));
-    CHECK(secret_equal(secret_slice(&opened), cluster_key()));
+    CHECK(secret_equal(snapshot_cluster_key(&opened), cluster_key()));
     secret_release(&opened);
     CHECK_CODE(snapshot_open_key(&header, secret_slice(&foreign), &opened), STATUS_INVALID);
-    CHECK_CODE(snapshot_unpack(fd, other, -1), STATUS_CORRUPT);
     for (size_t i = 0; i < text.size; i++) { /* Every mistyped letter is found. */
         struct secret wrong = {0};
         char *letter = (char *)text.data + i;
@@ -305,13 +306,12 @@ static void test_keys(void **state)
         buffer_clear(&text);
         CHECK_OK(recovery_key_format(secret_slice(&recovery), &text));
     }
+    secret_release(&keys);
     secret_release(&recovery);
     secret_release(&foreign);
     secret_release(&parsed);
     buffer_release(&text);
     arena_release(&arena);
-    (void)close(fd);
-    scratch_remove(folder);
 }
 
 /* Alice's pair in RFC 7748, section 6.1. A point of small order is refused either way. */
@@ -339,33 +339,25 @@ static void test_x25519(void **state)
     buffer_release(&wrapped);
 }
 
-/* The cluster key that `recovery_key` finds in the file must be the right one, and the body must open. */
-static bool opens(int fd, struct slice recovery_key)
+/* What `recovery_key` finds in the header must be these keys. */
+static bool opens(const struct snapshot_header *header, struct slice recovery_key,
+                  const struct secret *made)
 {
-    struct arena arena = {0};
-    struct snapshot_header header;
     struct secret keys = {0};
-    CHECK_OK(snapshot_check(fd, &arena, &header));
-    const bool is_open = !failed(snapshot_open_key(&header, recovery_key, &keys));
-    if (is_open) {
-        CHECK(secret_equal(snapshot_cluster_key(&keys), cluster_key()));
-        CHECK_OK(snapshot_unpack(fd, secret_slice(&keys), -1));
-    }
+    const bool is_open = !failed(snapshot_open_key(header, recovery_key, &keys));
+    CHECK(!is_open || secret_equal(secret_slice(&keys), secret_slice(made)));
     secret_release(&keys);
-    arena_release(&arena);
     return is_open;
 }
 
 /* As many keys as there can be, and one that is not among them. */
 static void test_lasting(void **state)
 {
-    char folder[SCRATCH_PATH_SIZE];
     uint8_t kept[BACKUP_KEYS_MAX + 1][RECOVERY_KEY_LASTING_SIZE];
     struct lasting_public halves[BACKUP_KEYS_MAX];
     struct backup_key keys[BACKUP_KEYS_MAX];
     struct secret temporary = {0};
     (void)state;
-    scratch_make(folder);
     random_bytes(kept, sizeof kept);
     for (size_t i = 0; i < BACKUP_KEYS_MAX; i++) {
         CHECK_OK(lasting_key_public(snapshot_lasting_key((struct slice){kept[i], sizeof kept[i]}),
@@ -378,22 +370,23 @@ static void test_lasting(void **state)
         struct arena arena = {0};
         struct snapshot_header header = make_header();
         const struct snapshot_sealing sealing = {cluster_key(), {keys, BACKUP_KEYS_MAX}, exposed};
-        int image = make_image(folder, 100);
-        int fd = make_file(folder, "snapshot");
-        CHECK_OK(snapshot_pack(image, &sealing, &arena, &header, fd));
+        struct secret made = {0};
+        struct buffer lead = {0};
+        size_t lead_size = 0;
+        CHECK_OK(snapshot_make_keys(&sealing, &arena, &header, &made));
+        CHECK_OK(snapshot_header_encode(&header, &lead));
+        CHECK_OK(snapshot_header_decode(buffer_slice(&lead), &arena, &header, &lead_size));
+        CHECK(secret_equal(snapshot_cluster_key(&made), cluster_key()));
         for (size_t i = 0; i <= BACKUP_KEYS_MAX; i++) {
-            CHECK(opens(fd, (struct slice){kept[i], sizeof kept[i]}) == (i < BACKUP_KEYS_MAX));
+            CHECK(opens(&header, (struct slice){kept[i], sizeof kept[i]}, &made) ==
+                  (i < BACKUP_KEYS_MAX));
         }
-        CHECK(opens(fd, secret_slice(&temporary)) == !exposed);
-        uint8_t twice[2 * SEAL_KEY_SIZE];
-        memcpy(mempcpy(twice, key_bytes, SEAL_KEY_SIZE), key_bytes, SEAL_KEY_SIZE);
-        CHECK_CODE(snapshot_unpack(fd, (struct slice){twice, sizeof twice}, -1), STATUS_CORRUPT);
-        (void)close(image);
-        (void)close(fd);
+        CHECK(opens(&header, secret_slice(&temporary), &made) == !exposed);
+        secret_release(&made);
+        buffer_release(&lead);
         arena_release(&arena);
     }
     secret_release(&temporary);
-    scratch_remove(folder);
 }
 
 /* Format 3, as a Python program wrote it from the description in snapshot.h and lasting_key.h. Like the
@@ -415,7 +408,15 @@ static void test_lasting_golden(void **state)
     CHECK(hex_decode(slice_of(held), bytes, sizeof bytes));
     CHECK(write(fd, bytes, sizeof bytes) == (ssize_t)sizeof bytes);
     CHECK_OK(recovery_key_parse(slice_of(kept_key), &key));
-    CHECK(opens(fd, secret_slice(&key)));
+    struct arena arena = {0};
+    struct snapshot_header header;
+    struct secret keys = {0};
+    CHECK_OK(snapshot_check(fd, &arena, &header));
+    CHECK_OK(snapshot_open_key(&header, secret_slice(&key), &keys));
+    CHECK(secret_equal(snapshot_cluster_key(&keys), cluster_key()));
+    CHECK_OK(snapshot_unpack(fd, secret_slice(&keys), -1));
+    secret_release(&keys);
+    arena_release(&arena);
     CHECK_OK(recovery_key_format(secret_slice(&key), &text));
     CHECK_SLICE(buffer_slice(&text), slice_of(kept_key));
     secret_release(&key);
@@ -429,16 +430,10 @@ static void test_lasting_golden(void **state)
 /* A later muster's file says so, whatever else its header holds. */
 static void test_newer(void **state)
 {
-    char folder[SCRATCH_PATH_SIZE];
     struct arena arena = {0};
-    struct snapshot_header header;
+    struct snapshot_header header = make_header();
     size_t lead_size = 0;
     (void)state;
-    scratch_make(folder);
-    int fd = make_snapshot(folder, 100);
-    uint8_t *bytes = content_of(fd);
-    struct slice all = {.data = bytes, .size = size_of(fd)};
-    CHECK_OK(snapshot_header_decode(all, &arena, &header, &lead_size));
     header.format = SNAPSHOT_FORMAT + 1;
     struct buffer newer = {0};
     CHECK_OK(snapshot_header_encode(&header, &newer));
@@ -450,11 +445,8 @@ static void test_newer(void **state)
     newer.data[SNAPSHOT_LEAD_SIZE + 10] ^= 0x3F;
     status = snapshot_header_decode(buffer_slice(&newer), &arena, &header, &lead_size);
     CHECK_CODE(status, STATUS_INVALID);
-    free(bytes);
     buffer_release(&newer);
     arena_release(&arena);
-    (void)close(fd);
-    scratch_remove(folder);
 }
 
 /* What was saved with this version must be opened by every later one, with the key that people
@@ -510,7 +502,7 @@ int main(void)
         cmocka_unit_test(test_moved),          cmocka_unit_test(test_keys),
         cmocka_unit_test(test_newer),          cmocka_unit_test(test_golden),
         cmocka_unit_test(test_x25519),         cmocka_unit_test(test_lasting),
-        cmocka_unit_test(test_lasting_golden),
+        cmocka_unit_test(test_lasting_golden), cmocka_unit_test(test_formats),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

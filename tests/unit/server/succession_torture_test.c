@@ -8,17 +8,15 @@
 #include "succession.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/fault.h"
 #include "daemon_harness.h"
+#include "old_backup.h"
 #include "protocol/methods.h"
-#include "sealed_snapshot.h"
 #include "store/store.h"
 
 #define ALLOCATION_STEP 29 /* Of some hundreds; MUSTER_TORTURE_STEP=1 comes to every one. */
@@ -148,47 +146,15 @@ static void test_recover(void **state)
     CHECK(look().cluster_lineage > before.cluster_lineage);
 }
 
-static void write_snapshot(const struct identity *identity, const char *path)
-{
-    char image_path[2 * SCRATCH_PATH_SIZE];
-    struct arena arena = {0};
-    struct store *store = open_store(identity);
-    struct snapshot_header header = {
-        .cluster_id = slice_of(identity->cluster_id),
-        .cluster = slice_of("office"),
-        .lineage = 1,
-        .index = store_applied_index(store),
-        .term = 5,
-        .taken_at_ms = clock_now_ms(),
-        .node = slice_of("a"),
-        .version = slice_of("0.1"),
-        .digest = slice_of("7:ab"),
-        .members = 1,
-        .key_epoch = identity->keys.epoch,
-    };
-    (void)snprintf(image_path, sizeof image_path, "%s/image", node.folder);
-    int image = open(image_path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    int out = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    CHECK(image >= 0 && out >= 0);
-    CHECK_OK(store_image_write(store, image));
-    const struct snapshot_sealing sealing = {.cluster_key = secret_slice(&identity->keys.key)};
-    CHECK_OK(snapshot_pack(image, &sealing, &arena, &header, out));
-    (void)close(image);
-    (void)close(out);
-    store_close(store);
-    arena_release(&arena);
-}
-
 static void test_restore(void **state)
 {
     struct succession order = {.kind = SUCCESSION_RESTORE, .by = {.actor = "test"}};
-    struct identity identity = {0};
+    struct buffer bytes = {0};
     (void)state;
     (void)snprintf(order.file, sizeof order.file, "%s/snapshot", node.folder);
-    CHECK_OK(identity_open(node.config.data_directory, "", "a", clock_now_ms(), &identity));
-    CHECK_OK(secret_copy(&order.cluster_key, secret_slice(&identity.keys.key)));
-    write_snapshot(&identity, order.file);
-    identity_release(&identity);
+    CHECK_OK(old_backup_read(OLD_BACKUP_PATH(1), &bytes, &order.cluster_key));
+    CHECK_OK(file_write(order.file, buffer_slice(&bytes)));
+    buffer_release(&bytes);
     torture(&order);
     secret_release(&order.cluster_key);
 }
