@@ -86,7 +86,6 @@ add_room(protocol
         rpc/rpc_error.c
         rpc/rpc_failure.c
         rpc/rpc_frame.c
-        rpc/rpc_level.c
         rpc/snapshot_file.c
         rpc/snapshot_pieces.c
         ctim/ctim_casebook.c
@@ -121,7 +120,6 @@ add_room(protocol
         extract/stix_pattern.c
         extract/text_links.c
         notes/answer_notes.c
-        notes/answer_words.c
         notes/audit_line.c
         notes/result_words.c
     DOOR
@@ -192,7 +190,6 @@ add_room(protocol
         roster.h
         rpc_failure.h
         rpc_frame.h
-        rpc_level.h
         search_answers.h
         search_results.h
         search_terms.h

@@ -26,12 +26,9 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "known_nodes.h"
-#include "protocol/answer_notes.h"
-#include "protocol/answer_words.h"
 #include "protocol/methods.h"
 #include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
-#include "protocol/rpc_level.h"
 #include "rpc_request.h"
 #include "transport.h"
 
@@ -51,7 +48,6 @@ struct connection {
     struct connection_options options; /* Its texts are ours. */
     bool adopted;
     bool broken;
-    bool knows_level_2;          /* The node was asked, and does. */
     struct transport *transport; /* NULL only while reopening failed. */
     struct buffer in;
     struct skim skim;     /* Of the answer that comes after the last reply. */
@@ -144,7 +140,6 @@ static void forget_all(struct connection *connection)
     connection->skim = (struct skim){0};
     connection->taken = 0;
     memset(connection->slots, 0, sizeof(connection->slots));
-    connection->knows_level_2 = false;
     connection->broken = true;
 }
 
@@ -467,40 +462,10 @@ static struct status await_answer(struct connection *connection, struct connecti
     return failed(status) ? connection_explain_lost_answer(method, status) : OK;
 }
 
-/* A node on this machine was installed with this program; one elsewhere may be older. */
-static struct status check_version(struct connection *connection,
-                                   const struct connection_request *request)
-{
-    if (connection->options.address == NULL || connection->knows_level_2 ||
-        request->params == NULL ||
-        !(rpc_needs_level_2(request->method, request->params) ||
-          rpc_needs_new_leader(request->method, request->params))) {
-        return OK;
-    }
-    if (!connection->broken && connection_in_flight(connection) > 0) {
-        return fail(STATUS_BUSY, "the node must first be asked for its version");
-    }
-    const struct connection_request question = {
-        .method = RPC_NODE_VERSION, .params = &(struct rpc_empty){0}, .options = request->options};
-    struct connection_reply reply = {0};
-    struct rpc_version node = {0};
-    struct arena arena = {0};
-    struct status status = ask(connection, &question);
-    status = failed(status) ? status : await_answer(connection, &reply);
-    status = failed(status) ? status : connection_decode(&reply, &arena, &node);
-    status = failed(status) ? status : rpc_check_level_2(&node);
-    arena_release(&arena);
-    connection->knows_level_2 = !failed(status);
-    return status;
-}
-
 struct status connection_send(struct connection *connection,
                               const struct connection_request *request, uint32_t *id)
 {
-    struct status status = check_version(connection, request);
-    if (!failed(status)) {
-        status = may_send(connection, request);
-    }
+    const struct status status = may_send(connection, request);
     return failed(status) ? status : send_request(connection, request, id);
 }
 
@@ -508,8 +473,7 @@ struct status connection_call_begin(struct connection *connection,
                                     const struct connection_request *request)
 {
     assert(connection->broken || connection_in_flight(connection) == 0);
-    struct status status = check_version(connection, request);
-    return failed(status) ? status : ask(connection, request);
+    return ask(connection, request);
 }
 
 struct status connection_call_end(struct connection *connection, struct arena *arena, void *result,
@@ -540,14 +504,5 @@ struct status connection_call(struct connection *connection,
         connection_error_of(status, error);
         return status;
     }
-    status = connection_call_end(connection, arena, result, error);
-    /* A node before 0.5.0 sends no notes. */
-    const struct rpc_freshness *freshness = answer_freshness_find(request->method, result);
-    if (!failed(status) && (freshness == NULL || freshness->notes.count == 0)) {
-        answer_notes_add(request->method, request->params, result, arena);
-    }
-    if (!failed(status) && result != NULL) {
-        answer_words_add(request->method, result, arena);
-    }
-    return status;
+    return connection_call_end(connection, arena, result, error);
 }

@@ -153,12 +153,6 @@ static void say_sign_in(struct web_answer *answer, const struct web_request *req
               request->has_token ? CODED_WEB_TOKEN_MISTYPED() : CODED_WEB_SIGN_IN_FIRST());
 }
 
-/* A leader of version 0.1.0 knows nothing of passwords, and answers with a key. No browser gets that. */
-static struct status check_added(const struct rpc_operator_added *added)
-{
-    return added->key.size == 0 ? OK : fail_as(STATUS_REFUSED, CODED_WEB_USER_WITHOUT_PASSWORD());
-}
-
 static void call(const struct web_api *api, const struct web_request *request,
                  enum rpc_method method, struct web_answer *answer)
 {
@@ -184,9 +178,6 @@ static void call(const struct web_api *api, const struct web_request *request,
         ask.options.session = request->session;
         ask.options.client_address = web_params_caller(request).client_address;
         status = web_node_call(api->node, &ask, &arena, result, &error);
-    }
-    if (!failed(status) && method == RPC_OPERATOR_ADD) {
-        status = check_added(result);
     }
     if (failed(status)) {
         say_failure(answer, status, &error);

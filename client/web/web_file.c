@@ -107,10 +107,7 @@ static struct status add_rows(struct download *download, struct connection_error
     for (size_t i = 0; i < page.records.count && !failed(status); i++) {
         status = print_row(&download->text, &rows[i]) ? OK : fail(STATUS_NO_MEMORY, "write a file");
     }
-    /* A node of 0.1.0 does not say where to continue. */
-    download->search.before_sequence = page.next != 0 || failed(status) || page.records.count == 0
-                                           ? page.next
-                                           : rows[page.records.count - 1].sequence;
+    download->search.before_sequence = page.next;
     download->search.before_time_ms = page.next_time_ms;
     download->has_more = page.more && download->search.before_sequence != 0;
     if (!failed(status)) {
@@ -265,9 +262,6 @@ static struct status write_report(struct web_node *node, const struct web_reques
     struct status status = json_params(&rpc_top_query_codec, request->params, &arena, &query);
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &top, error);
-    }
-    if (!failed(status)) {
-        status = rpc_check_searched(&query.search, top.searched);
     }
     const struct rpc_top_value *values = top.values.items;
     const bool has_bytes = slice_equal(query.by, slice_of("bytes"));

@@ -118,28 +118,6 @@ uint64_t search_terms_key_level(const struct search_terms *terms)
     return highest;
 }
 
-static bool is_new_pair(struct slice key, struct slice value)
-{
-    struct arena arena = {0};
-    struct search_terms terms = {0};
-    const bool is_text = slice_equal(key, slice_of(SEARCH_KEY_QUERY));
-    const bool is_new = !failed(add_key(&terms, key, value, &arena)) &&
-                        ((is_text && !slice_equal(terms.plain, value)) ||
-                         search_terms_key_level(&terms) > RECORD_KEYS_LEVEL);
-    arena_release(&arena);
-    return is_new;
-}
-
-bool search_needs_level_4(const struct rpc_search *search)
-{
-    const struct rpc_search_key *also = search->also.items;
-    bool found = is_new_pair(search->key, search->value);
-    for (size_t i = 0; i < search->also.count && !found; i++) {
-        found = is_new_pair(also[i].key, also[i].value);
-    }
-    return found;
-}
-
 bool search_term_asks_for(const struct search_term *term,
                           bool (*is_meant)(enum record_key_kind kind))
 {
@@ -148,16 +126,6 @@ bool search_term_asks_for(const struct search_term *term,
         found = found || is_meant(term->choices[i].kind);
     }
     return found;
-}
-
-bool search_needs_level_5(const struct rpc_search *search)
-{
-    struct arena arena = {0};
-    struct search_terms terms = {0};
-    const bool is_new = failed(search_terms_of(search, &arena, &terms)) || terms.has_pattern ||
-                        search_terms_key_level(&terms) >= RECORD_ANSWERS_LEVEL;
-    arena_release(&arena);
-    return is_new;
 }
 
 bool search_term_matches(const struct search_term *term, const struct message_record *message)

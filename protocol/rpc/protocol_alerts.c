@@ -150,12 +150,10 @@ static const struct codec_field watches_fields[] = {
 };
 const struct codec rpc_watches_codec = CODEC(struct rpc_watches, "watches", watches_fields);
 
-bool rpc_problem_is_alert(const struct rpc_cluster_status *status,
-                          const struct rpc_problem *problem)
+bool rpc_problem_is_alert(const struct rpc_problem *problem)
 {
-    return status->level >= RPC_ALERTS_LEVEL &&
-           (slice_equal(problem->code, slice_of("malware")) ||
-            slice_equal(problem->code, slice_of("more_malware")));
+    return slice_equal(problem->code, slice_of("malware")) ||
+           slice_equal(problem->code, slice_of("more_malware"));
 }
 
 struct slice alert_user_name(struct slice user)

@@ -105,24 +105,3 @@ bool rpc_search_narrows(const struct rpc_search *search)
     return search->key.size > 0 || search->also.count > 0 || search->serial.size > 0 ||
            search->since_ms != 0 || search->until_ms != 0;
 }
-
-struct status rpc_check_searched(const struct rpc_search *search, bool searched)
-{
-    if (rpc_search_narrows(search) && !searched) {
-        return fail(STATUS_REFUSED, "[level] The node runs a version before 0.4.0, whose reports "
-                                    "take no search.\nUpgrade it first.");
-    }
-    return OK;
-}
-
-bool rpc_top_needs_level_4(const struct rpc_top_query *query)
-{
-    static const char *const released[] = {"domain",   "sender",        "ip",      "recipient",
-                                           "url",      "sha256",        "verdict", "user",
-                                           "category", "sender_domain", "threat"};
-    bool is_released = false;
-    for (size_t i = 0; i < sizeof released / sizeof released[0]; i++) {
-        is_released = is_released || slice_equal(query->kind, slice_of(released[i]));
-    }
-    return !is_released || rpc_search_narrows(&query->search);
-}

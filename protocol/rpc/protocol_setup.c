@@ -21,13 +21,7 @@ const struct codec rpc_setup_codec = CODEC(struct rpc_setup, "setup", setup_fiel
 
 uint64_t rpc_setup_level(const struct rpc_setup *answers)
 {
-    if (slice_has(answers->gateways, "@")) {
-        return RPC_SETUP_SENDERS_LEVEL;
-    }
-    if (answers->page_name.size > 0) {
-        return RPC_SETUP_NAME_LEVEL;
-    }
-    return answers->smtp.size + answers->copy_to.size > 0 ? RPC_SETUP_COPY_LEVEL : 0;
+    return slice_has(answers->gateways, "@") ? RPC_SETUP_SENDERS_LEVEL : 0;
 }
 
 static const struct codec_field view_fields[] = {

@@ -1,30 +1,12 @@
 /*
- * Codes for the errors of earlier releases, and for a refusal's name in brackets.
+ * Codes for errors that have none.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/rpc_failure.h"
 
-#include "catalogue/access.h"
-#include "catalogue/actions.h"
-#include "catalogue/calls.h"
-#include "catalogue/cluster.h"
 #include "catalogue/errors.h"
-#include "catalogue/records.h"
 #include "protocol/protocol.h"
-
-/* What stands between the beginning and the end is the code's value, if it has one. */
-static const struct {
-    const char *beginning;
-    const char *end;
-    const char *code;
-} earlier[] = {
-    {"", "\nAsk again.", CODE_NOT_NOW},
-    {"a member cannot pass this on", "", CODE_CALL_NOT_FORWARDABLE},
-    {"it does not fit: ", "", CODE_RECORD_TOO_OLD},
-    {"response actions need the role admin", "", CODE_RESPOND_ROLE},
-    {"the name or the password is wrong", "", CODE_SIGN_IN_WRONG},
-};
 
 /* "refusal.level" for a message that begins with "[level]". No name if there is no such refusal. */
 static struct coded_failure failure_of_refusal(struct slice message)
@@ -41,22 +23,6 @@ static struct coded_failure failure_of_refusal(struct slice message)
 
 struct coded_failure rpc_failure_complete(const struct coded_failure *sent, struct slice message)
 {
-    if (catalogue_find(sent->name) != NULL) {
-        return *sent;
-    }
-    const char *text = message.data;
-    for (size_t i = 0; i < sizeof earlier / sizeof earlier[0]; i++) {
-        const size_t before = strlen(earlier[i].beginning);
-        const size_t after = strlen(earlier[i].end);
-        if (message.size >= before + after && memcmp(text, earlier[i].beginning, before) == 0 &&
-            memcmp(text + message.size - after, earlier[i].end, after) == 0) {
-            const struct slice code = slice_of(earlier[i].code);
-            return (struct coded_failure){
-                .name = code,
-                .value_count = catalogue_find(code)->hole_count,
-                .values = {{text + before, message.size - before - after}}};
-        }
-    }
     return sent->name.size > 0 ? *sent : failure_of_refusal(message);
 }
 

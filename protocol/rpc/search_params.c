@@ -46,11 +46,6 @@ static const struct row *find_row(const struct codec *codec)
     return NULL;
 }
 
-bool search_params_exist(const struct codec *codec)
-{
-    return find_row(codec) != NULL;
-}
-
 static void *member_at(char *whole, size_t offset)
 {
     return offset == NONE ? NULL : whole + offset;

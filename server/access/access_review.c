@@ -149,9 +149,8 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
                      ? fail(STATUS_NO_MEMORY, "keep its answer")
                      : codec_decode(&rpc_accesses_codec, CODEC_NAMES, kept, arena, part->page);
     }
-    if (error == RPC_UNKNOWN_METHOD) {
-        note_gap(part, "off", "");
-    } else if (failed(status)) {
+    (void)error;
+    if (failed(status)) {
         note_gap(part, "silent", status.message);
     }
     finish_one(part->review);

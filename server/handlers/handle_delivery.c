@@ -313,10 +313,9 @@ static void on_answer(struct call *question, struct slice bytes)
     if (!failed(status) && frame.error == 0) {
         status = codec_decode(codec, CODEC_NAMES, frame.result, &call->arena, result);
     }
-    /* A leader of 0.4.0 has no delivery.addresses, and so finds no address. */
     if (failed(status)) {
         call_fail(call, status);
-    } else if (frame.error != 0 && frame.error != RPC_UNKNOWN_METHOD) {
+    } else if (frame.error != 0) {
         call_named_error(call, frame.error, frame.message, frame.failure);
     } else if (!call->answered) {
         call_fail_if(call, inquiry->next(call, result));

@@ -13,7 +13,6 @@
 
 _Static_assert(STORE_ENTRIES_MAX + STORE_APPLIANCES_MAX + STORE_MEMBERS_MAX <= RPC_REGISTRANTS_MAX,
                "all are shown");
-_Static_assert(RPC_REGISTRANTS_LEVEL == REGISTRATION_APPLIANCE_LEVEL, "clients know the level");
 
 static bool is_server(struct slice serial)
 {

@@ -1,5 +1,5 @@
 /*
- * Calls in a cluster that may still have members of release 0.1.0.
+ * Calls in a cluster that may still have members of the previous release.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,7 +8,7 @@
 
 #include "node/call.h"
 
-/* Fails what an old leader would misunderstand. A read that it would get wrong is made a stale one. */
+/* Refuses a call that a leader of the previous release would misunderstand. */
 MUST_USE struct status mixed_check_call(struct call *call);
 
 #endif

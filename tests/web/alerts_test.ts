@@ -1,5 +1,5 @@
 /*
- * Alerts with older members, and without the archive. site/alerts_test.ts has the ordinary paths.
+ * Alerts on the Overview, and without the archive. site/alerts_test.ts has the ordinary paths.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,14 +7,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stage } from './harness';
 
-test('alerts: the Overview has one line for them, and shows malware as a problem only below their level', async () => {
+test('alerts: the Overview has one line for them, and does not show malware as a problem', async () => {
   await stage.visit({ at: 'overview' }, async page => {
     const what = 'malware was delivered to ann';
     const problems = [{ what, remedy: '', code: 'malware', values: [{ name: 'detail', text: what }] }];
-    Object.assign(stage.mock.world.status, { level: 3, problems });
-    await page.reload();
-    await page.getByText(what).waitFor();
-    Object.assign(stage.mock.world.status, { level: 4, open_alerts: 4 });
+    Object.assign(stage.mock.world.status, { problems, open_alerts: 4 });
     await page.reload();
     await page
       .getByRole('main')

@@ -8,16 +8,6 @@ import { test } from 'node:test';
 import { stage } from './harness';
 import { note } from './mock/notes';
 
-test('a report whose search the node ignores shows no numbers', async () => {
-  await stage.visit(
-    { who: 'analyst', state: 'reports ignore searches', at: 'reports/groups?q=verdict:spam' },
-    async page => {
-      await page.getByText('This node cannot yet apply a search to a report.').waitFor();
-      assert.equal(await page.getByRole('row').count(), 0);
-    },
-  );
-});
-
 test('a ranking that is not proven says so', async () => {
   await stage.visit({ who: 'analyst', at: 'reports/senders' }, async page => {
     await page.getByRole('columnheader', { name: 'sender domain' }).waitFor();

@@ -11,7 +11,6 @@
 #include "protocol/answer_words.h"
 #include "protocol/csv.h"
 #include "protocol/methods.h"
-#include "protocol/rpc_level.h"
 
 #define AUDIT_LIMIT_DEFAULT 100
 
@@ -39,15 +38,6 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
     } while (query->limit > 0 && out->next != 0);
     out->lines = (struct codec_list){.items = rows, .count = count};
     return 0;
-}
-
-static bool asks_old_node(struct cli *cli)
-{
-    struct connection_error error;
-    struct rpc_version node = {0};
-    return cli->connect.address != NULL &&
-           !failed(cli_try(cli, RPC_NODE_VERSION, &(struct rpc_empty){0}, &node, &error)) &&
-           failed(rpc_check_level_2(&node));
 }
 
 /* CSV has command and target as they are stored; the screen has a sentence for the target. */
@@ -111,10 +101,6 @@ static int print_all(struct cli *cli, struct rpc_audit_query *query)
 static int print_page(struct cli *cli, struct rpc_audit_query *query)
 {
     struct rpc_audit audit = {0};
-    if (query->newest_first && !cli_has(cli, "--before") && asks_old_node(cli)) {
-        (void)fprintf(stderr, "the node runs version 0.1.0: the oldest entries come first\n");
-        query->newest_first = false;
-    }
     int exit_code = read_audit(cli, query, &audit);
     if (exit_code != 0 || output_json(cli, &rpc_audit_codec, &audit, &exit_code)) {
         return exit_code;

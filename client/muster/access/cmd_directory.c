@@ -11,8 +11,6 @@
 #include "protocol/directory_messages.h"
 #include "protocol/methods.h"
 
-#define HELPDESK_LEVEL 4
-
 static int show_directory(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
@@ -50,16 +48,6 @@ static int run_status(struct cli *cli)
     return cmd_read(cli, RPC_DIRECTORY_STATUS, &directory, show_directory);
 }
 
-/* An older leader would ignore the help desk's group, and store the other settings. */
-static int check_helpdesk_is_known(struct cli *cli)
-{
-    struct rpc_cluster_status cluster = {0};
-    const int exit_code = cli_call(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster);
-    return exit_code == 0 && cluster.level < HELPDESK_LEVEL
-               ? cli_usage(cli, "--helpdesk needs version 0.4.0 on all members")
-               : exit_code;
-}
-
 static int run_enable(struct cli *cli)
 {
     struct outside_server_login login = {0};
@@ -83,10 +71,6 @@ static int run_enable(struct cli *cli)
     }
     if (params.settings.recheck_s == 0 || params.settings.recheck_s > RPC_DIRECTORY_RECHECK_MAX_S) {
         return cli_usage(cli, "--recheck must be 1 to %u s", RPC_DIRECTORY_RECHECK_MAX_S);
-    }
-    exit_code = params.settings.helpdesk.size > 0 ? check_helpdesk_is_known(cli) : 0;
-    if (exit_code != 0) {
-        return exit_code;
     }
     if (!outside_server_read_login(cli, params.settings.user, "--directory-ca",
                                    "Password in the directory", &login, &exit_code)) {

@@ -20,13 +20,6 @@ static int run_enable(struct cli *cli)
                                             .allow_delete = cli_has(cli, "--allow-delete")};
     struct rpc_proxy proxy = {0};
     int exit_code = cli_call(cli, RPC_PROXY_ENABLE, &groups, &proxy);
-    if (exit_code == 0 && groups.sign_out.size > proxy.groups.sign_out.size) {
-        (void)fprintf(stderr, "--sign-out was ignored. Repeat it when all members run 0.5.0.\n");
-    }
-    if (exit_code == 0 && groups.allow_delete && !proxy.groups.allow_delete) {
-        (void)fprintf(stderr,
-                      "--allow-delete was ignored. Repeat it when all members run 0.6.0.\n");
-    }
     if (exit_code != 0 || output_json(cli, &rpc_proxy_codec, &proxy, &exit_code)) {
         return exit_code;
     }

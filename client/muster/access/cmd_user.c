@@ -58,8 +58,7 @@ static void warn_of_no_nodes(struct slice certificate, const char *path)
         (void)fprintf(stderr,
                       "muster: %s lists no nodes: with it, secrets are sent without checking that "
                       "the node is still a member\n"
-                      "  how to fix: Create new files once the cluster is formed and no member "
-                      "runs version 0.1.0.\n",
+                      "  how to fix: Create new files once the cluster is formed.\n",
                       path);
     }
 }

@@ -49,7 +49,7 @@ struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster
     struct rpc_problem *shown = arena_alloc(&cli->arena, status->problems.count, sizeof *shown);
     size_t count = 0;
     for (size_t i = 0; i < status->problems.count; i++) {
-        if (!rpc_problem_is_alert(status, &all[i])) {
+        if (!rpc_problem_is_alert(&all[i])) {
             shown[count++] = all[i];
         }
     }

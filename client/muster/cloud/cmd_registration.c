@@ -95,8 +95,6 @@ static void print_appliances(struct cli *cli, const struct rpc_registration *reg
                              FILE *out)
 {
     const struct rpc_registrant *all = registration->appliances.items;
-    struct rpc_cluster_status cluster = {0};
-    struct connection_error error;
     if (registration->misplaced) {
         (void)fputs("\nThe registration is recorded for a node that no login or log shows to be an "
                     "appliance. Name the registered appliance.\n",
@@ -104,12 +102,7 @@ static void print_appliances(struct cli *cli, const struct rpc_registration *reg
     } else if (!way_get(registration->through)->is_recorded) {
         return;
     }
-    const bool is_early =
-        !failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster, &error)) &&
-        cluster.level < RPC_REGISTRANTS_LEVEL;
-    (void)fprintf(out, "\nAppliances, %s\n",
-                  is_early ? "to be named once all members are upgraded and the level is not held"
-                           : "for `muster registration register --appliance NAME`");
+    (void)fputs("\nAppliances, for `muster registration register --appliance NAME`\n", out);
     if (registration->appliances.count == 0) {
         (void)fputs(
             "  none yet: give its serial number, or add it with `muster appliance login add`\n",
@@ -324,9 +317,6 @@ static int register_appliance(struct cli *cli)
     const int exit_code = cli_call(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster);
     if (exit_code != 0) {
         return exit_code;
-    }
-    if (named.size > 0 && cluster.level < RPC_REGISTRANTS_LEVEL) {
-        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REFUSAL_LEVEL()));
     }
     (void)snprintf(what, sizeof what,
                    "%.64s was registered in its own interface (Network > Cloud Service "

@@ -256,7 +256,7 @@ static void print_storage(struct cli *cli, const struct rpc_cluster_status *stat
     (void)printf("\n");
 }
 
-/* From the node's own copy, so that it needs no quorum. A node of an earlier release says nothing. */
+/* From the node's own copy, so that it needs no quorum. */
 static void print_retention(struct cli *cli)
 {
     struct rpc_retention retention = {0};

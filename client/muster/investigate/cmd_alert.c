@@ -313,37 +313,22 @@ static int run_alert_read(struct cli *cli)
     return exit_code;
 }
 
-/* A node of an earlier release would drop the verdict without a word, and may not take a list. */
 static int run_alert_done(struct cli *cli)
 {
     struct rpc_alert_number numbers[CLI_ARGUMENTS_MAX];
     struct rpc_alert_done params = {.note = cli_value(cli, "--note"),
                                     .verdict = cli_value(cli, "--verdict")};
-    struct rpc_cluster_status cluster = {0};
-    int exit_code = 0;
     for (size_t i = 0; i < cli->argument_count; i++) {
         if (!cli_listed_number(cli, cli->arguments[i], "alert", &numbers[i].number)) {
             return CLI_EXIT_USAGE;
         }
     }
     if (cli->argument_count > 1 || params.verdict.size > 0) {
-        exit_code = cli_call(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster);
-    }
-    if (exit_code == 0 && cluster.level >= RPC_ALERT_VERDICT_LEVEL) {
         params.alerts = (union alert_numbers){.items = numbers, .count = cli->argument_count};
-        return cli_call(cli, RPC_ALERT_DONE, &params, NULL);
+    } else {
+        params.number = numbers[0].number;
     }
-    if (exit_code == 0 && params.verdict.size > 0) {
-        return cli_explain_status(cli, fail(STATUS_REFUSED,
-                                            "[level] A verdict needs feature level %d.\n"
-                                            "Upgrade all nodes, or close the alert without one.",
-                                            RPC_ALERT_VERDICT_LEVEL));
-    }
-    for (size_t i = 0; i < cli->argument_count && exit_code == 0; i++) {
-        params.number = numbers[i].number;
-        exit_code = cli_call(cli, RPC_ALERT_DONE, &params, NULL);
-    }
-    return exit_code;
+    return cli_call(cli, RPC_ALERT_DONE, &params, NULL);
 }
 
 static int run_alert_reopen(struct cli *cli)

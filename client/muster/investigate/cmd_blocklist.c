@@ -93,11 +93,9 @@ static struct value_kind kind_of(struct slice value, bool is_header)
                      : (struct value_kind){"email", "the envelope sender"};
 }
 
-/* An older node would ignore the expiry, and block for ever. It does not know remedy.progress either. */
 static int read_expiry(struct cli *cli, uint64_t *out)
 {
     uint64_t span_s = 0;
-    struct connection_error error = {0};
     if (!cli_span_s(cli, "--expires", 0, &span_s)) {
         return CLI_EXIT_USAGE;
     }
@@ -106,12 +104,7 @@ static int read_expiry(struct cli *cli, uint64_t *out)
         return cli_usage(cli, "--expires takes a span with its unit, such as 90d, up to 3650d");
     }
     *out = clock_now_ms() + span_s * 1000;
-    const struct status status = cli_try(cli, RPC_REMEDY_PROGRESS, &(struct rpc_remedy_query){0},
-                                         &(struct rpc_remedy_progress){0}, &error);
-    if (error.code == RPC_UNKNOWN_METHOD || failed_as(status, CODE_REMEDY_BATCH_NEEDS_UPGRADE)) {
-        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_BLOCK_EXPIRY_NEEDS_UPGRADE()));
-    }
-    return failed(status) ? cli_explain(cli, &error) : 0;
+    return 0;
 }
 
 static int change_dictionary(struct cli *cli, enum rpc_method method, uint64_t expires_ms)

@@ -222,7 +222,6 @@ static void tell_withheld(const struct rpc_case *casebook)
     }
 }
 
-/* An older node knows only the actions on the case's observables, or has no such list. */
 static void show_actions(struct cli *cli, struct slice id)
 {
     static const struct column columns[] = {
@@ -230,14 +229,9 @@ static void show_actions(struct cli *cli, struct slice id)
         {"MODULE", "module", COLUMN_TEXT}, {"DESCRIPTION", "title", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
     };
-    struct rpc_pivot_answers history = {0};
     struct rpc_case_wave kept = {0};
     struct connection_error error;
-    if (!failed(
-            cli_try(cli, RPC_CASE_WAVE, &(struct rpc_case_id){.casebook = id}, &kept, &error))) {
-        history = (struct rpc_pivot_answers){.actions = kept.actions, .more = kept.more_actions};
-    } else if (failed(cli_try(cli, RPC_PIVOT_HISTORY, &(struct rpc_pivot_history){.casebook = id},
-                              &history, &error))) {
+    if (failed(cli_try(cli, RPC_CASE_WAVE, &(struct rpc_case_id){.casebook = id}, &kept, &error))) {
         return;
     }
     if (kept.reporters > 0 && !cli->csv) {
@@ -251,9 +245,10 @@ static void show_actions(struct cli *cli, struct slice id)
     }
     if (kept.summary.count > 0 && cli->terminal && !cli->wide && !cli->csv) {
         (void)printf("  `-o wide` lists each action.\n");
-    } else if (history.actions.count > 0) {
-        (void)printf("\n%s\n", history.more ? "The newest response actions" : "Response actions");
-        (void)output_list(cli, &rpc_pivot_answer_codec, &history.actions, columns,
+    } else if (kept.actions.count > 0) {
+        (void)printf("\n%s\n",
+                     kept.more_actions ? "The newest response actions" : "Response actions");
+        (void)output_list(cli, &rpc_pivot_answer_codec, &kept.actions, columns,
                           sizeof columns / sizeof *columns, "");
     }
 }

@@ -79,7 +79,7 @@ bool cmd_case_left_confirm(struct cli *cli, struct slice id, int *exit_code)
 {
     struct rpc_case_left left = {0};
     const struct status status = try_left(cli, id, &left);
-    /* case.close explains the other failures, and an older node has no list. */
+    /* case.close explains the other failures. */
     if (failed(status) ? status.code != STATUS_BUSY && status.code != STATUS_TIMEOUT
                        : left.open == 0 && left.complete) {
         return true;

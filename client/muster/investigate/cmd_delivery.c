@@ -73,7 +73,6 @@ static int run_delivery_search(struct cli *cli)
         !cli_time_ms(cli, "--until", &search.until_ms)) {
         return CLI_EXIT_USAGE;
     }
-    /* A node of 0.4.0 would answer the text, and ignore the two fields. */
     if ((search.text.size > 0) == (search.from.size + search.to.size > 0)) {
         return cli_usage(cli, "give either an address or Message-ID, or --from, --to or both");
     }

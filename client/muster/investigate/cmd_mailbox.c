@@ -69,11 +69,6 @@ static bool may_enable(struct cli *cli, const struct rpc_mailbox_enable *params,
     }
     const char *user = output_safe(&cli->arena, params->settings.user);
     if (failed(cli_try_patiently(cli, RPC_MAILBOX_TRY, params, &trial, &error))) {
-        if (error.code == RPC_UNKNOWN_METHOD) {
-            /* A leader of release 0.6.0 cannot count the messages first. */
-            return cli_confirm(cli, exit_code,
-                               "muster will move every message out of the folder of %s.", user);
-        }
         *exit_code = cli_explain(cli, &error);
         return false;
     }

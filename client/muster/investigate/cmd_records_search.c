@@ -372,8 +372,7 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
             memcpy(&rows[out->records.count], found, count * sizeof(*rows));
             out->records.count += count;
         }
-        /* A node of 0.1.0 does not say where to go on. */
-        out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
+        out->next = page.next;
         out->more = page.more && out->next != 0;
         rpc_freshness_merge(&out->freshness, page.freshness);
         out->next_time_ms = page.next_time_ms;

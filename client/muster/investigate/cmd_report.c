@@ -80,13 +80,6 @@ static bool read_search(struct cli *cli, struct rpc_search *search, uint64_t *fr
     return read_window(cli, from_ms, until_ms);
 }
 
-static int call_flow(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
-{
-    const int exit_code = cli_call(cli, RPC_REPORT_FLOW, query, out);
-    const struct status status = rpc_check_searched(&query->search, out->searched);
-    return exit_code == 0 && failed(status) ? cli_explain_status(cli, status) : exit_code;
-}
-
 /* Each step of the node counts for the row in which it begins. */
 static void add_to_rows(struct codec_list *rows, const struct codec_list *steps)
 {
@@ -153,7 +146,7 @@ static int count_rows(struct cli *cli, const struct rpc_flow_query *whole, uint6
         query.from_ms = rows[first].at_ms;
         query.until_ms = more ? rows[next].at_ms : whole->until_ms;
         query.step = slice_of(step_ms == DAY_MS ? "day" : "hour");
-        int exit_code = call_flow(cli, &query, &part);
+        int exit_code = cli_call(cli, RPC_REPORT_FLOW, &query, &part);
         if (exit_code != 0) {
             return exit_code;
         }
@@ -171,7 +164,7 @@ static int read_flow(struct cli *cli, const struct rpc_flow_query *query, struct
     const bool is_daily = query->until_ms > query->from_ms + HOURLY_MAX_MS;
     const bool is_dated = names_date(cli, cli_has(cli, "--since") ? "--since" : "--until");
     if (query->until_ms <= query->from_ms || (is_dated && !is_daily)) {
-        return call_flow(cli, query, out);
+        return cli_call(cli, RPC_REPORT_FLOW, query, out);
     }
     struct rpc_flow_step *rows = arena_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *rows);
     *out = (struct rpc_flow){.steps.items = rows,
@@ -507,10 +500,6 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
                                   fail(STATUS_INVALID, "--limit must be at most %d", RPC_TOP_MAX));
     }
     int exit_code = cli_call(cli, RPC_REPORT_TOP, &query, &top);
-    const struct status status = rpc_check_searched(&query.search, top.searched);
-    if (exit_code == 0 && failed(status)) {
-        return cli_explain_status(cli, status);
-    }
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
     }

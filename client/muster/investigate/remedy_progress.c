@@ -17,20 +17,12 @@
 #include "protocol/methods.h"
 #include "remedy_call.h"
 
-static int explain(struct cli *cli, const struct connection_error *error)
-{
-    if (error->code == RPC_UNKNOWN_METHOD || strcmp(error->name, CODE_LEADER_OUTDATED) == 0) {
-        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REMEDY_BATCH_NEEDS_UPGRADE()));
-    }
-    return cli_explain(cli, error);
-}
-
 int remedy_progress_read(struct cli *cli, const struct rpc_remedy_query *query,
                          struct rpc_remedy_progress *out)
 {
     struct connection_error error = {0};
     return failed(cli_try_patiently(cli, RPC_REMEDY_PROGRESS, query, out, &error))
-               ? explain(cli, &error)
+               ? cli_explain(cli, &error)
                : 0;
 }
 
@@ -73,7 +65,7 @@ int remedy_progress_confirm(struct cli *cli, const struct rpc_confirmation *conf
     if (!failed(status)) {
         return 0;
     }
-    const int exit_code = explain(cli, &error);
+    const int exit_code = cli_explain(cli, &error);
     /* An earlier try may have been stored, whatever the last one said. */
     return status.code == STATUS_UNKNOWN ? CLI_EXIT_UNKNOWN : exit_code;
 }

@@ -44,8 +44,6 @@
 #define ALERT_NEWS_MS UINT64_C(86400000)
 
 #define STATE_SIZE_MAX (16U << 20U)
-/* Below this feature level, a host can go back to 0.4.0, which must still read the state file. */
-#define STATE_LEVEL 5
 
 /* How long the report of a watching notifier counts: a look, and an attempt that times out. */
 #define REPORT_LASTS_MS 90000U
@@ -64,12 +62,6 @@ static const struct codec_field state_fields[] = {
 };
 static const struct codec state_codec = CODEC(struct state, "state", state_fields);
 
-static const struct codec_field earlier_fields[] = {
-    CODEC_NESTED(struct state, 1, channels, CODEC_LIST, NOTICE_CHANNEL_COUNT,
-                 &notices_earlier_codec),
-};
-static const struct codec earlier_codec = CODEC(struct state, "state", earlier_fields);
-
 struct notifier {
     struct cli *cli;
     uint64_t delay_ms;
@@ -78,7 +70,6 @@ struct notifier {
     struct buffer text;               /* The state. */
     struct rpc_problem trouble;       /* Why the cluster could not be asked. */
     uint64_t lasts_ms;                /* Of its reports to the node. */
-    uint64_t level;                   /* Of the cluster; 0 until it is known. */
     struct rpc_cluster_status status; /* Of this look; without a leader if none answered. */
     bool
         has_restarted; /* Its options may have been corrected, so a failed channel is tried at once. */
@@ -136,15 +127,8 @@ static struct status keep_state(struct notifier *notifier, const struct state *s
     if (notifier->path == NULL) {
         return OK;
     }
-    struct buffer file = {0};
-    status = json_view(notifier->level >= STATE_LEVEL ? &state_codec : &earlier_codec, state, true,
-                       &file);
-    if (!failed(status)) {
-        status = file_replace(notifier->path, buffer_slice(&file),
-                              &(struct file_options){.is_ordinary = true});
-    }
-    buffer_release(&file);
-    return status;
+    return file_replace(notifier->path, buffer_slice(&notifier->text),
+                        &(struct file_options){.is_ordinary = true});
 }
 
 /* ---- Looking ---- */
@@ -410,7 +394,6 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
     cli->stale = false;
     if (answers) {
         (void)slice_to_text(own.node_name, notifier->node, sizeof notifier->node);
-        notifier->level = own.level;
     }
     if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
         look.problems = problems_and_alerts(notifier, &whole);

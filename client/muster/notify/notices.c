@@ -37,18 +37,12 @@ static const struct codec_field notice_fields[] = {
 };
 static const struct codec notice_codec = CODEC(struct notice, "notice", notice_fields);
 
-#define EARLIER_FIELDS                                                                             \
-    CODEC_NESTED(struct notices, 1, list, CODEC_LIST, NOTICES_MAX, &notice_codec),                 \
-        CODEC_FIELD(struct notices, 2, leader, CODEC_TEXT, RPC_NAME_SIZE_MAX),                     \
-        CODEC_FIELD(struct notices, 3, leader_since_ms, CODEC_U64, UINT64_MAX),                    \
-        CODEC_FIELD(struct notices, 4, spent_until_ms, CODEC_U64, UINT64_MAX),                     \
-        CODEC_FIELD(struct notices, 5, failed_ms, CODEC_U64, UINT64_MAX)
-
-static const struct codec_field earlier_fields[] = {EARLIER_FIELDS};
-const struct codec notices_earlier_codec = CODEC(struct notices, "notices", earlier_fields);
-
 static const struct codec_field notices_fields[] = {
-    EARLIER_FIELDS,
+    CODEC_NESTED(struct notices, 1, list, CODEC_LIST, NOTICES_MAX, &notice_codec),
+    CODEC_FIELD(struct notices, 2, leader, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct notices, 3, leader_since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notices, 4, spent_until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notices, 5, failed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct notices, 6, sent_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct notices, 7, reason, CODEC_TEXT, RPC_HOST_TEXT_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct notices, 8, deferred, CODEC_LIST, NOTICES_MAX, &notice_codec),
@@ -199,7 +193,7 @@ void notices_update(struct notices *notices, const struct notices_look *look, st
     enter_problems(notices, look, seen);
 
     bool may = is_within_pace(notices, look) || look->is_test;
-    /* What this node could not send is now the sender's, unless that is a leader of 0.4.0. */
+    /* What this node could not send is now the sender's, unless no sender is known. */
     const bool is_relieved =
         notices->failed_ms != 0 && !look->speaks && look->sender.settled_at_ms != UINT64_MAX;
     size_t kept = 0;

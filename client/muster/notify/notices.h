@@ -55,7 +55,6 @@ struct notices {
     uint64_t deferred_tried_ms;
 };
 extern const struct codec notices_codec;
-extern const struct codec notices_earlier_codec; /* Without what 0.4.0 would refuse. */
 
 /* One look at the cluster. */
 struct notices_look {

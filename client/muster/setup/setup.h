@@ -21,7 +21,6 @@
 #define SETUP_OFF "off"
 #define SETUP_RPC_PORT "7670"
 #define SETUP_PEER_PORT "7671"
-#define SETUP_LEVEL 4 /* From which on a cluster keeps the answers and lasting recovery keys. */
 
 /* What the cluster has. All zero for one that is yet to be formed. */
 struct setup_cluster {
@@ -149,7 +148,6 @@ setup_step setup_restore;
 /* ---- setup_cluster.c ---- */
 
 MUST_USE struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error);
-bool setup_is_below(const struct setup *setup, uint64_t level);
 bool setup_has_admin(const struct setup *setup);
 bool setup_has_retention(const struct setup *setup, const char *kind);
 int setup_read_password(struct setup *setup);

@@ -67,8 +67,7 @@ static bool has_copied(struct setup *setup)
 /* After a restore or recovery, the last backup may lie on a host that is gone. */
 static bool lacks_backup(const struct rpc_cluster_status *status)
 {
-    const bool is_recorded = status->level == 0 || status->level >= SETUP_LEVEL;
-    return is_recorded && status->backup.saved_at_ms <= status->recovered_at_ms;
+    return status->backup.saved_at_ms <= status->recovered_at_ms;
 }
 
 /* `*destination` is set if a copy is to be tried. */

@@ -22,7 +22,7 @@ struct status setup_look_at_cluster(struct setup *setup, struct connection_error
     struct rpc_retention retention = {0};
     struct cli *cli = setup->cli;
     struct status status = cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, error);
-    if (!failed(status) && whole.level >= SETUP_LEVEL) {
+    if (!failed(status)) {
         status = cli_try_patiently(cli, RPC_SETUP_SHOW, &empty, &view, error);
     }
     if (!failed(status)) {
@@ -36,12 +36,6 @@ struct status setup_look_at_cluster(struct setup *setup, struct connection_error
             (struct setup_cluster){whole, view.setup, users.operators, retention.kinds};
     }
     return status;
-}
-
-/* A cluster that is yet to be formed will have the newest level. */
-bool setup_is_below(const struct setup *setup, uint64_t level)
-{
-    return setup->cluster.status.level > 0 && setup->cluster.status.level < level;
 }
 
 /* By its host name or its serial number, as muster-feed finds a zone. */
@@ -166,7 +160,9 @@ int setup_store_answers(struct setup *setup)
          slice_equal(wanted.page_name, stored->page_name))) {
         return exit_code;
     }
-    if (setup_is_below(setup, SETUP_LEVEL) || setup_is_below(setup, rpc_setup_level(&wanted))) {
+    /* A cluster that is yet to be formed has no level, and will have the newest. */
+    const uint64_t level = setup->cluster.status.level;
+    if (level > 0 && level < rpc_setup_level(&wanted)) {
         return setup_result(setup,
                             fail(STATUS_REFUSED,
                                  "the cluster cannot keep these options until its upgrade is "

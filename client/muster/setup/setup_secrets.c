@@ -188,7 +188,7 @@ int setup_recovery_key(struct setup *setup)
 {
     const char *named = cli_text(setup->cli, "--recovery-key");
     if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
-        setup_is_below(setup, SETUP_LEVEL) || (named == NULL && setup->token.size > 0)) {
+        (named == NULL && setup->token.size > 0)) {
         if (named != NULL && (setup->is_plan || setup->is_blind)) {
             (void)fprintf(stderr,
                           "note: setup writes only a cluster's first lasting key, so none to %s.\n"

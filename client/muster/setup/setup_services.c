@@ -365,7 +365,6 @@ static bool recall_answers(struct setup *setup, struct rpc_setup *out)
     cli->stale = true;
     const bool is_known = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &setup->node, &error)) &&
                           slice_equal(setup->node.standing, slice_of("member")) &&
-                          setup->node.level >= SETUP_LEVEL &&
                           !failed(cli_try(cli, RPC_SETUP_SHOW, &empty, &view, &error));
     cli->stale = was_stale;
     setup->cluster.stored = view.setup;

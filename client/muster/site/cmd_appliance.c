@@ -102,8 +102,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
     }
     return output_list(cli, &row_codec, &(struct codec_list){.items = rows, .count = list->count},
                        columns, sizeof(columns) / sizeof(columns[0]),
-                       "No appliance is known. Each is listed when its log arrives, once all "
-                       "nodes run 0.3.0 or later.");
+                       "No appliance is known. Each is listed when its log arrives.");
 }
 
 static int run_list(struct cli *cli)

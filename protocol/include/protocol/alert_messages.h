@@ -11,12 +11,8 @@
 #include "protocol/protocol.h"
 #include "protocol/triage.h"
 
-/* Of the cluster, from which on it has alerts. */
-#define RPC_ALERTS_LEVEL 4
 /* A leader of this level sorts and filters the list, and closes several alerts in one call. */
 #define RPC_ALERT_QUEUE_LEVEL 7
-/* From this level on, an alert has a verdict, and the list can be filtered by a mark. */
-#define RPC_ALERT_VERDICT_LEVEL 8
 
 /* So many of the largest alerts fit into one answer. */
 #define RPC_ALERTS_MAX 50
@@ -208,8 +204,7 @@ extern const struct codec rpc_watches_codec;
 
 /* Whether the problem is delivered malware that the cluster also has alerts for. Such a problem stays in
  * cluster.status for programs; people are shown the alert. */
-bool rpc_problem_is_alert(const struct rpc_cluster_status *status,
-                          const struct rpc_problem *problem);
+bool rpc_problem_is_alert(const struct rpc_problem *problem);
 
 /* "ann" of "EXAMPLE\ann@realm"; any other name as it is. Borrows. */
 struct slice alert_user_name(struct slice user);

@@ -2,8 +2,7 @@
  * Which notes an answer has. This is the only place that decides it; clients word the list.
  *
  * A handler reports facts in its result: the gaps of struct rpc_freshness, `exact`, `complete`. call_reply() turns those
- * that can change this answer into `freshness.notes`. A node before 0.5.0 sends only the facts, so connection_call()
- * does the same for an answer without notes, on behalf of the terminal and the web interface.
+ * that can change this answer into `freshness.notes`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

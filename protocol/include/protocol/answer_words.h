@@ -2,8 +2,7 @@
  * The codes of the catalogue that an answer carries, so that clients only word them: of audit lines, of results, and of
  * what the scanners found.
  *
- * The node calls these functions for the rows that it builds. A node before 0.7.0 sends no such codes, so
- * connection_call() adds them to its answers with answer_words_add(). Everything that is added lies in `arena`.
+ * The node calls these functions for the rows that it builds. Everything that is added lies in `arena`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -34,8 +33,5 @@ void result_words_add_for_helpdesk(struct rpc_delivery_result *result, struct ar
 
 /* "the filter Bad_Links matched", for one of RECORD_CAUSES and what it is about. Empty without a cause. */
 struct coded result_words_cause(struct slice cause, struct slice name, struct arena *arena);
-
-/* Add to a decoded result what an older node has left out, also the registration methods. */
-void answer_words_add(enum rpc_method method, void *result, struct arena *arena);
 
 #endif

@@ -141,10 +141,4 @@ extern const struct codec rpc_top_codec;
 /* Whether the search of a flow or top list asks for anything. */
 bool rpc_search_narrows(const struct rpc_search *search);
 
-/* STATUS_REFUSED if the node has ignored such a search, and so has answered another question. */
-MUST_USE struct status rpc_check_searched(const struct rpc_search *search, bool searched);
-
-/* Whether a node before level 4 would refuse or misread the params. */
-bool rpc_top_needs_level_4(const struct rpc_top_query *query);
-
 #endif

@@ -242,7 +242,6 @@ struct rpc_leftover {
 extern const struct codec rpc_leftover_codec;
 
 #define RPC_REGISTRANTS_MAX 384
-#define RPC_REGISTRANTS_LEVEL 5 /* Below it, a leader may ignore which appliance was chosen. */
 
 /* An appliance that a registration can belong to. */
 struct rpc_registrant {

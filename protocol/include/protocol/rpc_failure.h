@@ -1,6 +1,6 @@
 /*
  * The code of an error that arrives without one. This is the only place in C that reads an error's
- * English, and its table is frozen: it holds what releases up to 0.4.0 said.
+ * English, and it reads only the name of a refusal in brackets.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,7 +9,7 @@
 
 #include "base/coded.h"
 
-/* `sent` if this release knows its code; else what the message tells, if anything. Borrows from both. */
+/* `sent` if it has a code; else the refusal that the message names, if any. Borrows from both. */
 struct coded_failure rpc_failure_complete(const struct coded_failure *sent, struct slice message);
 
 /* The same, but never without a name: the general one of `error` (enum rpc_error) is the last resort. */

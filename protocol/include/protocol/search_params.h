@@ -18,9 +18,6 @@ struct search_params {
     struct slice *serial;
 };
 
-/* Whether params of this codec have any of these parts. */
-bool search_params_exist(const struct codec *codec);
-
 /* A shallow copy of the decoded params; zero if they have none of these parts. */
 struct search_params search_params_copy(const struct codec *codec, const void *params,
                                         struct arena *arena);

@@ -97,12 +97,6 @@ static inline bool search_choice_is_implied(const struct search_term *term, size
 /* The highest level of the keys that they ask for (key_table.h); 0 without a term. */
 uint64_t search_terms_key_level(const struct search_terms *terms);
 
-/* Whether a node before level 4 would refuse or misread a text of the request. */
-bool search_needs_level_4(const struct rpc_search *search);
-
-/* The same for a node before level 5. It may also answer what is refused now. */
-bool search_needs_level_5(const struct rpc_search *search);
-
 /* Add a term with one choice, whose text is borrowed. Fails as above. */
 MUST_USE struct status search_terms_add(struct search_terms *terms, struct search_choice choice,
                                         struct arena *arena);

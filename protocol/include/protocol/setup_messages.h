@@ -9,8 +9,6 @@
 #include "protocol/protocol.h"
 
 #define RPC_SETUP_TEXT_SIZE_MAX 4096
-#define RPC_SETUP_COPY_LEVEL 5 /* From which on a cluster keeps `smtp` and `copy_to`. */
-#define RPC_SETUP_NAME_LEVEL 8 /* From this level on, a cluster keeps `page_name`. */
 /* Below this level, a tool could take a gateway's addresses for its serial number. */
 #define RPC_SETUP_SENDERS_LEVEL 9
 
@@ -32,7 +30,7 @@ struct rpc_setup {
 };
 extern const struct codec rpc_setup_codec;
 
-/* The feature level that a cluster needs to keep the gateways' addresses, and the answers beyond the first five; 0 if there are none. */
+/* The feature level that a cluster needs to keep these answers; 0 if any level will do. */
 uint64_t rpc_setup_level(const struct rpc_setup *answers);
 
 struct rpc_setup_view {

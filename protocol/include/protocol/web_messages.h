@@ -42,7 +42,6 @@ struct rpc_api_tokens {
 };
 extern const struct codec rpc_api_tokens_codec;
 
-#define RPC_GRANTS_LEVEL 7
 #define RPC_GRANT_API_TOKEN "api_token"
 
 struct rpc_grants_query {

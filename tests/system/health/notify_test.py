@@ -201,19 +201,17 @@ def test_mail_and_commands(c: Checker, folder: pathlib.Path) -> None:
 
 
 def test_alerts_replace_the_problem_of_malware(c: Checker) -> None:
-    """The problem of delivered malware is reported until the cluster has alerts, and from then on the alert."""
+    """The problem of delivered malware stays in the status for programs, and people are told of the alert."""
     old = {"what": "malware, as a problem", "remedy": "", "about": "mail", "topic": "malware:00", "code": "malware"}
     now_ms = int(datetime.datetime.now().timestamp() * 1000)
     alerts = [{"number": number, "kind": "web", "what": what, "raised_ms": at_ms, "changed_ms": at_ms, "count": 1,
                "search": "class:web", "since_ms": at_ms, "until_ms": at_ms}
               for number, what, at_ms in ((8, "ann opened evil.example", now_ms), (7, "an old one", now_ms - 10**9))]
     listed = {"alerts": alerts, "open": 2, "freshness": STATUS["freshness"]}
-    for level, count, expected in ((3, 0, old["what"]), (4, 2, "ann opened evil[.]example")):
-        status = {**STATUS, "level": level, "problems": [old], "open_alerts": count, "alert_changes": count}
-        ran = c.run(f"level {level}", ["notify", "once", "--delay=0", "--alone",
-                                       f"--state-file={Notifier(c, 'a').state}"],
-                    answers={"cluster.status": status, "alert.list": listed})
-        check_equal(f"at level {level}", re.findall(r"^\S.*", ran.stdout, re.M), [f"WARNING: {expected}"])
+    status = {**STATUS, "problems": [old], "open_alerts": 2, "alert_changes": 2}
+    ran = c.run("an alert", ["notify", "once", "--delay=0", "--alone", f"--state-file={Notifier(c, 'a').state}"],
+                answers={"cluster.status": status, "alert.list": listed})
+    check_equal("the notices", re.findall(r"^\S.*", ran.stdout, re.M), ["WARNING: ann opened evil[.]example"])
 
 
 class Webhook(http.server.BaseHTTPRequestHandler):

@@ -2,19 +2,15 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import contextlib
-import copy
 import json
 import os
 import socket
-import socketserver
-import threading
 
 import pytest
 
 from testenv.cluster import Cluster, Node, World
 from testenv.page import Browser, begin, make_people, password_of
-from testenv.rpc import UNAUTHORIZED, RpcError, Unpacker, pack
+from testenv.rpc import RpcError, Unpacker, pack
 from testenv.wait import check_equal, wait_for
 
 APJC = {"region": "APJC", "through": "connector"}
@@ -60,33 +56,6 @@ def through_page(admin: Browser) -> None:
     name, values = named(viewer.call("registration.enable", APJC))
     check_equal("a viewer", (name, values[:2]), ("role_needed", ["registration.enable", "admin"]))
     check_equal("a wrong password", named(admin.sign_in("adam", "x" * 20)), ("sign_in_wrong", []))
-
-
-def test_a_wrong_password_beside_an_older_node(world: World, node: Node) -> None:
-    """A node of 0.3.0 sends the same errors, but no names."""
-    class Nameless(socketserver.StreamRequestHandler):
-        def handle(self) -> None:
-            with contextlib.suppress(OSError, EOFError), socket.socket(socket.AF_UNIX) as link, \
-                    link.makefile("rb") as stream:
-                link.connect(node.socket)
-                while self.rfile.peek(1):
-                    request = Unpacker(self.rfile.read).value()
-                    if request[2] == "session.open":
-                        answer = [1, request[1], [UNAUTHORIZED, "the name or the password is wrong"], None]
-                    else:
-                        link.sendall(pack(request))
-                        answer = Unpacker(stream.read).value()
-                    self.wfile.write(pack(answer))
-
-    older = copy.copy(node)
-    older.socket = os.path.join(world.directory, "older.sock")
-    with socketserver.ThreadingUnixStreamServer(older.socket, Nameless) as server:
-        os.chmod(older.socket, 0o660)
-        server.daemon_threads = True
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        status, _ = begin(world, older).sign_in("adam", "x" * 20)
-        server.shutdown()
-    check_equal("a wrong password beside 0.3.0", status, 401)
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only under root is muster-web a user of its own")

@@ -25,7 +25,7 @@ static struct rpc_audit_line read_line(const char *command, const char *target, 
                                   .outcome = slice_of(outcome),
                                   .comment = slice_of(comment)};
     check_row(target);
-    answer_words_add(RPC_AUDIT_LIST, &(struct rpc_audit){.lines = {&line, 1}}, &arena);
+    audit_line_word(&line, &arena);
     return line;
 }
 
@@ -108,7 +108,7 @@ static void test_only_the_comment_of_a_join_is_read(void **state)
 
 static struct rpc_record word_row(struct rpc_record row)
 {
-    answer_words_add(RPC_RECORDS_SEARCH, &(struct rpc_records){.records = {&row, 1}}, &arena);
+    result_words_add(&row, &arena);
     return row;
 }
 

@@ -136,7 +136,6 @@ static void test_texts(void **state)
         struct search_terms terms = {0};
         check_row(rows[i].text);
         CHECK(failed(search_terms_of(&search, &arena, &terms)) != rows[i].is_valid);
-        CHECK(search_needs_level_4(&search) == rows[i].is_valid);
         arena_release(&arena);
     }
 }

@@ -1,5 +1,5 @@
 /*
- * An error's code decides; its English counts only if an earlier release sent no code.
+ * An error's code decides; its English counts only if it has no code.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,10 +19,7 @@ static void test_codes(void **state)
         {"no_leader", "any words", "no_leader", "", true},
         {"watch_unknown", "a user's text\nAsk again.", "watch_unknown", "", false},
         {"of_next_year", "[level] new", "of_next_year", "", false},
-        {"", "this node has just started\nAsk again.", "not_now", "this node has just started",
-         true},
         {"", "too many actions\nAsk again later.", "", "", false},
-        {"", "it does not fit: too old", "record_too_old", "too old", false},
         {"", "[level] Some members are older.", "refusal.level", "", false},
         {"", "[disk-full] suspended", "", "", false},
         {"", "[", "", "", false},
@@ -52,7 +49,6 @@ static void test_every_error_has_a_name(void **state)
         {1999, "[of_next_year] no", "error.1000"},
         {4, "[session] the API token ci has expired", "refusal.session"},
         {1000, "[other_organisation] The API client", "refusal.other_organisation"},
-        {8, "this node has just started\nAsk again.", "not_now"},
     };
     const struct coded_failure none = {0};
     (void)state;

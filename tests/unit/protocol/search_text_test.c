@@ -347,7 +347,6 @@ static void test_period(void **state)
         CHECK_SLICE(terms.plain, slice_of(rows[i].plain));
         CHECK_U64(search_terms_period(&terms, now_ms).from_ms, rows[i].period.from_ms);
         CHECK_U64(search_terms_period(&terms, now_ms).until_ms, rows[i].period.until_ms);
-        CHECK(search_needs_level_4(&search) == (i > 0));
         arena_release(&arena);
     }
 }

@@ -198,7 +198,7 @@ function top(world: World, params: Required<Params<'report.top'>>): Result<'repo
       .sort((a, b) => b[by] - a[by])
       .slice(0, params.limit),
     exact,
-    searched: Boolean(params.search) && !world.faults.ignoresSearch,
+    searched: Boolean(params.search),
     freshness: exact ? world.status.freshness : { ...world.status.freshness, notes: [note('ranking_approximate')] },
   });
 }

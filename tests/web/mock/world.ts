@@ -38,7 +38,6 @@ export interface Person {
 
 /* What goes wrong, for tests to switch on. */
 export interface Faults {
-  ignoresSearch?: boolean;
   leaderless: number /* So many calls find no leader. */;
   loseAnswers: number /* So many changes are done, and their answers lost. */;
   modules: { module: string; what: string }[];
@@ -420,9 +419,6 @@ export const states: Record<string, (world: World) => void> = {
   },
   'no casebook and reports': world => {
     world.faults.lacks = /^(case|pivot|report)\./;
-  },
-  'reports ignore searches': world => {
-    world.faults.ignoresSearch = true;
   },
   'inspect scope only': world => {
     const features = [

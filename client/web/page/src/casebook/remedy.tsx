@@ -185,13 +185,10 @@ function WhichAddress({ value, others, chosen, choose }: AddressProps) {
   );
 }
 
-const EXPIRY_LEVEL = 5;
-
 /* Links are short-lived, and each costs the gateways time on every message. */
 function useExpiry(type: string, listing: Listing) {
   const [days, setDays] = useState(type === 'url' ? '90' : '');
-  const level = useReply('cluster.status', {}).value?.level || EXPIRY_LEVEL;
-  const isOffered = listing === 'list' && level >= EXPIRY_LEVEL;
+  const isOffered = listing === 'list';
   const spans = [30, 90, 365].map((n): [string, string] => [`${n}`, t('block_after', { n })]);
   return {
     field: isOffered && (

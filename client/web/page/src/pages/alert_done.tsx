@@ -10,7 +10,7 @@ import { tell } from '../show/notice';
 import { call } from '../wire/call';
 import type { Alert } from '../wire/types';
 import { t } from '../words/words';
-import { hasQueue, takeVerdict, type Verdict, verdicts } from './alert_facts';
+import { takeVerdict, type Verdict, verdicts } from './alert_facts';
 import { NOTE_LENGTH_MAX } from './release_request';
 
 export async function reopen(alerts: Alert[]): Promise<void> {
@@ -38,9 +38,7 @@ export interface Closing {
 
 export async function markDone(alerts: Alert[], { verdict, note = '' }: Closing = {}): Promise<void> {
   const numbers = alerts.map(({ number }) => ({ number }));
-  for (const params of hasQueue() ? [{ alerts: numbers }] : numbers) {
-    await call('alert.done', { ...params, note, ...(verdict ? { verdict } : {}) });
-  }
+  await call('alert.done', { alerts: numbers, note, ...(verdict ? { verdict } : {}) });
   tell({ text: describeClosing(alerts, verdict), undo: () => reopen(alerts) });
 }
 

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
-import { cluster } from '../live/cluster';
 import { DangerLine } from '../show/danger';
 import { Foreign } from '../show/foreign';
 import { address } from '../show/route';
@@ -14,18 +13,12 @@ import { codedText } from '../words/coded';
 import { number, parts, sentenceFor, t, word } from '../words/words';
 import { offeredTitle } from './watches';
 
-const QUEUE_LEVEL = 7;
-const VERDICT_LEVEL = 8;
-
 export const verdicts = ['harmless', 'spam', 'phishing'] as const;
 export type Verdict = (typeof verdicts)[number];
 
-/* Whether every member closes several alerts in one call, and counts reports by their time. */
-export const hasQueue = () => (cluster.value?.level ?? 0) >= QUEUE_LEVEL;
-
 export const isReport = ({ kind }: Alert) => kind === 'reported' || kind === 'set_aside';
 
-export const takeVerdict = (alerts: Alert[]) => (cluster.value?.level ?? 0) >= VERDICT_LEVEL && alerts.every(isReport);
+export const takeVerdict = (alerts: Alert[]) => alerts.every(isReport);
 
 export const reportsOf = (alert: Alert): Partial<AlertReports> => alert.reports ?? {};
 

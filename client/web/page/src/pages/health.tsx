@@ -17,11 +17,9 @@ import { t, word } from '../words/words';
 import { backupText } from './backup';
 import { exportState } from './export';
 
-const ALERTS_LEVEL = 4;
-
-/* Delivered malware stays among the problems for programs. Once the cluster has alerts, people are shown those. */
-const problemsShown = ({ problems, level = 0 }: ClusterStatus) =>
-  (problems ?? []).filter(({ code }) => level < ALERTS_LEVEL || (code !== 'malware' && code !== 'more_malware'));
+/* Delivered malware stays among the problems for programs. People are shown its alert. */
+const problemsShown = ({ problems }: ClusterStatus) =>
+  (problems ?? []).filter(({ code }) => code !== 'malware' && code !== 'more_malware');
 
 /* Where the problems of a topic are dealt with. */
 const places = [

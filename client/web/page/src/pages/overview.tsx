@@ -23,7 +23,7 @@ import { Health } from './health';
 import { NoMail, Steps } from './mail_flow';
 import { between, midnight, weekBefore } from './periods';
 import { Count, deliveredThreats, Totals } from './report_figures';
-import { type Counted, checked, deliveredOf, messages, scopeOf, totalOf, useFlow, type View } from './report_view';
+import { type Counted, deliveredOf, messages, scopeOf, totalOf, useFlow, type View } from './report_view';
 import { searchOf } from './search_key';
 
 const MINUTE_MS = 60_000;
@@ -116,11 +116,8 @@ function Card({ title, count, to, none, bad, reply, children }: CardProps) {
 
 function DeliveredThreats({ view, count }: { view: View; count: number }) {
   /* Each top list is a line of the access log, so it is asked for again only when the count changes. */
-  const reply = useAnswer(count > 0 ? `delivered ${view.from} ${count}` : null, async () =>
-    checked(
-      view,
-      await readAnywhere('report.top', { kind: 'sender_domain', by: 'messages', ...scopeOf(view), limit: ROWS_SHOWN }),
-    ),
+  const reply = useAnswer(count > 0 ? `delivered ${view.from} ${count}` : null, () =>
+    readAnywhere('report.top', { kind: 'sender_domain', by: 'messages', ...scopeOf(view), limit: ROWS_SHOWN }),
   );
   return (
     <Card

@@ -6,7 +6,6 @@
 import { readAnywhere } from '../live/reply';
 import { day } from '../show/time';
 import { number, t } from '../words/words';
-import { hasQueue } from './alert_facts';
 import { useEarlier } from './comparison';
 import { Failed } from './freshness';
 import { useCounted, type View } from './report_view';
@@ -17,7 +16,7 @@ async function readCount({ from: since, until }: View) {
   return { ...answer, exact: !answer.counted_since };
 }
 
-function Count({ view, comparison }: Report) {
+export function ReportedCount({ view, comparison }: Report) {
   const reply = useCounted('reported', view, readCount, ['cases']);
   const before = useEarlier('reported', view, comparison, readCount);
   const since = reply.value?.counted_since;
@@ -37,5 +36,3 @@ function Count({ view, comparison }: Report) {
     </section>
   );
 }
-
-export const ReportedCount = (report: Report) => (hasQueue() ? <Count {...report} /> : null);

@@ -8,10 +8,8 @@ import { noteTaker } from '../live/notes';
 import { readAnywhere, useAnswer } from '../live/reply';
 import { nextHour } from '../show/range';
 import { address, type Query } from '../show/route';
-import { CallError } from '../wire/call';
 import { exists } from '../wire/session';
-import { code, type Flow } from '../wire/types';
-import { t } from '../words/words';
+import type { Flow } from '../wire/types';
 import { sumOf } from './charts';
 import { dayRuns, joinDays, joinParts } from './flow_days';
 import { between, endsOf, type Period } from './periods';
@@ -41,14 +39,6 @@ export function scopeOf(view: View) {
   return isSearched(view) ? { ...scope, search: searchOf({ ...criteria, direction }, undefined) } : scope;
 }
 
-/* An older node ignores the search, and so answers another question. */
-export function checked<T extends { searched?: boolean }>(view: View, answer: T): T {
-  if (isSearched(view) && !answer.searched) {
-    throw new CallError(code.invalid, t('report_needs_upgrade'));
-  }
-  return answer;
-}
-
 /* The search that a number of the report opens. */
 export function messages(view: View, more: Query): string {
   const { from, until, serial, direction = 'mail' } = view;
@@ -74,7 +64,7 @@ export async function readFlow(view: View): Promise<Flow> {
       readAnywhere('report.flow', { ...scopeOf(view), ...between(...run), step: daily ? 'day' : 'hour' }),
     ),
   );
-  const flow = checked(view, daily ? joinDays(parts) : joinParts(parts));
+  const flow = daily ? joinDays(parts) : joinParts(parts);
   /* For earlier programs, the node counts stopped mail as refused, too. */
   return { ...flow, steps: flow.steps.map(step => ({ ...step, refused: step.refused - step.stopped })) };
 }

@@ -21,7 +21,7 @@ import { type Comparison, useEarlier } from './comparison';
 import { Failed } from './freshness';
 import { sizeText } from './message_facts';
 import { Count, deliveredThreats } from './report_figures';
-import { type Counted, checked, messages, scopeOf, useCounted, type View } from './report_view';
+import { type Counted, messages, scopeOf, useCounted, type View } from './report_view';
 import { addressKey, criterion, type Key, narrowed } from './search_key';
 
 const BRIEF = 8;
@@ -90,8 +90,7 @@ function figureOf(view: View, kind: Key, one: TopValue, figure: Figure): Compone
 
 const paramsOf = (view: View, kind: Key, by: Ranked, limit: number) => ({ kind, by, ...scopeOf(view), limit });
 
-const readTop = async (...question: Parameters<typeof paramsOf>) =>
-  checked(question[0], await readAnywhere('report.top', paramsOf(...question)));
+const readTop = (...question: Parameters<typeof paramsOf>) => readAnywhere('report.top', paramsOf(...question));
 
 /* A value that the list lacks had no more than `bound`, or nothing if it is among `absent`. */
 type EarlierTop = Top & { bound: number; absent: string[] };

@@ -1225,10 +1225,6 @@ export const sentences = {
   tab_groups: ['By any field', 'フィールド別'],
   group_by: ['Group by', 'グループ化'],
   grouped_by: ['Grouped by {key}', '{key}別'],
-  report_needs_upgrade: [
-    'This node cannot yet apply a search to a report. Upgrade it first.',
-    'このノードはレポートに検索条件を適用できません。先にアップグレードしてください。',
-  ],
   requests: ['Requests', 'リクエスト'],
   blocked: ['Blocked', 'ブロック'],
   top_hosts: ['Top hosts', 'リクエストの多いホスト'],
