@@ -7,6 +7,7 @@ include(CTest)
 include(GNUInstallDirs)
 include(Rooms)
 include(Catalogue)
+include(Schema)
 
 # Install everything or nothing.
 install(CODE "

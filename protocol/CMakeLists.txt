@@ -43,45 +43,20 @@ add_room(protocol
         rpc/join_token.c
         rpc/password_rule.c
         rpc/protocol.c
-        rpc/protocol_access.c
         rpc/protocol_affected.c
         rpc/protocol_alerts.c
         rpc/protocol_appliances.c
-        rpc/protocol_archive.c
         rpc/protocol_case_left.c
-        rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
-        rpc/protocol_containment.c
-        rpc/protocol_directory.c
-        rpc/protocol_deliveries.c
-        rpc/protocol_web.c
-        rpc/protocol_entries.c
         rpc/protocol_own_domains.c
-        rpc/protocol_host.c
         rpc/protocol_setup.c
         rpc/protocol_remedy.c
-        rpc/protocol_remedy_batch.c
-        rpc/protocol_removal.c
         rpc/protocol_wave.c
-        rpc/protocol_indicators.c
-        rpc/protocol_m365.c
-        rpc/protocol_mailbox.c
-        rpc/protocol_pivot.c
-        rpc/protocol_probe.c
-        rpc/protocol_records.c
-        rpc/protocol_recovery.c
-        rpc/protocol_relay.c
         rpc/protocol_report.c
-        rpc/protocol_search.c
         rpc/search_params.c
-        rpc/protocol_triage.c
         rpc/triage_guess.c
-        rpc/protocol_resume.c
-        rpc/protocol_retention.c
         rpc/protocol_imports.c
-        rpc/protocol_gaps.c
-        rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
         rpc/rpc_failure.c
@@ -201,3 +176,4 @@ add_room(protocol
         withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::JANSSON PkgConfig::UTF8PROC)
+add_schema(protocol)

@@ -32,7 +32,6 @@ add_room(store
         rows/case_difference.c
         rows/case_row.c
         rows/case_step.c
-        rows/command_fields.c
         rows/entry_row.c
         rows/habit.c
         rows/log_end.c
@@ -108,7 +107,6 @@ add_room(store
         apply/case_change.c
         apply/checkpoint.c
         apply/command.c
-        apply/command_fields_records.c
         apply/expiry.c
         apply/precondition.c
         apply/refusal.c
@@ -166,7 +164,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h gap_commands.h gaps.h
+    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h gap_commands.h gaps.h log_span.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
             tenant.h tenant_commands.h
@@ -174,3 +172,4 @@ add_room(store
             retention_class.h seal.h selection.h setup_view.h store.h transfer.h web_access.h widening.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)
+add_schema(store)

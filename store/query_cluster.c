@@ -144,13 +144,13 @@ struct status store_member(struct store *store, struct arena *arena, uint64_t no
 
 struct status store_join_tokens(struct store *store, struct arena *arena, struct codec_list *out)
 {
-    return read_all(store, arena, TABLE_JOIN_TOKEN, &join_token_row_codec, out);
+    return read_all(store, arena, TABLE_JOIN_TOKEN, &join_token_view_codec, out);
 }
 
 struct status store_join_token(struct store *store, struct arena *arena, struct slice token_id,
                                struct join_token_view *out)
 {
-    return read_one(store, arena, TABLE_JOIN_TOKEN, token_id, &join_token_row_codec, out);
+    return read_one(store, arena, TABLE_JOIN_TOKEN, token_id, &join_token_view_codec, out);
 }
 
 struct status store_registration(struct store *store, struct arena *arena,
@@ -170,14 +170,14 @@ struct status store_registration(struct store *store, struct arena *arena,
 
 struct status store_credentials(struct store *store, struct arena *arena, struct codec_list *out)
 {
-    return read_all(store, arena, TABLE_CREDENTIAL, &credential_row_codec, out);
+    return read_all(store, arena, TABLE_CREDENTIAL, &credential_view_codec, out);
 }
 
 struct status store_credential(struct store *store, struct arena *arena, struct slice name,
                                struct credential_view *out)
 {
     if (name.size > 0) {
-        return read_one(store, arena, TABLE_CREDENTIAL, name, &credential_row_codec, out);
+        return read_one(store, arena, TABLE_CREDENTIAL, name, &credential_view_codec, out);
     }
     struct codec_list all;
     struct status status = store_credentials(store, arena, &all);
@@ -193,13 +193,13 @@ struct status store_credential(struct store *store, struct arena *arena, struct 
 
 struct status store_operators(struct store *store, struct arena *arena, struct codec_list *out)
 {
-    return read_all(store, arena, TABLE_OPERATOR, &operator_row_codec, out);
+    return read_all(store, arena, TABLE_OPERATOR, &operator_view_codec, out);
 }
 
 struct status store_operator(struct store *store, struct arena *arena, struct slice name,
                              struct operator_view *out)
 {
-    return read_one(store, arena, TABLE_OPERATOR, name, &operator_row_codec, out);
+    return read_one(store, arena, TABLE_OPERATOR, name, &operator_view_codec, out);
 }
 
 struct status store_operator_by_fingerprint(struct store *store, struct arena *arena,

@@ -40,7 +40,7 @@ struct status store_move_state_flushed(struct store *store, const struct move_co
 }
 
 struct status store_moves(struct store *store, struct arena *arena, struct move_query query,
-                          union move_views *out)
+                          union list_of_move_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);

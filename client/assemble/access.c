@@ -106,7 +106,7 @@ static void add_file(struct access *access, const struct access_line *line)
     if (record_key_normalise(RECORD_KEY_SHA256, line->sha256, access->digest, &digest)) {
         access->file = (struct message_attachment){
             .name = slice_cut(line->file, MESSAGE_TEXT_SIZE_MAX), .sha256 = digest};
-        access->record.attachments = (union message_attachment_list){{&access->file, 1}};
+        access->record.attachments = (union list_of_message_attachment){{&access->file, 1}};
     }
 }
 
@@ -143,7 +143,8 @@ static void add_observables(struct access *access, const struct access_line *lin
         observables_add(&list, RECORD_KEY_DOMAIN, line->server);
     }
     observables_add(&list, RECORD_KEY_SHA256, line->sha256);
-    access->record.observables = (union record_observable_list){{access->observables, list.count}};
+    access->record.observables =
+        (union list_of_record_observable){{access->observables, list.count}};
     access->record.cut = access->record.cut || list.cut;
 }
 

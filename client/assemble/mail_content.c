@@ -95,7 +95,7 @@ static uint8_t rank_of(const struct mail_fact *fact, struct slice sha256)
 void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fact,
                            struct slice sha256)
 {
-    union message_attachment_list *list = &draft->record.attachments;
+    union list_of_message_attachment *list = &draft->record.attachments;
     uint8_t *ranks = draft->attachment_ranks;
     uint8_t rank = rank_of(fact, sha256);
     size_t place = 0;

@@ -36,7 +36,7 @@ static void add_recipient(struct mail_draft *draft, struct slice address)
 static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
                          struct slice response)
 {
-    union message_delivery_list *list = &draft->record.deliveries;
+    union list_of_message_delivery *list = &draft->record.deliveries;
     if (list->count == MESSAGE_DELIVERIES_MAX) {
         draft->record.cut = true;
         return;
@@ -182,7 +182,7 @@ static bool has_outcome(const struct mail_draft *draft, struct slice address)
 /* An address that is among its own members is a person's, whose mail is also forwarded. */
 static void keep_members(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    union message_alias_list *list =
+    union list_of_message_alias *list =
         fact->is_inherited ? &draft->inherited_aliases : &draft->record.aliases;
     union codec_texts members = {0};
     struct slice rest = fact->text;
@@ -265,7 +265,7 @@ static void pass_findings_on(struct mail_draft *draft)
 
 static void take_relation(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    union message_relation_list *list = &draft->record.relations;
+    union list_of_message_relation *list = &draft->record.relations;
     size_t row = 0;
     while (relation_rows[row].kind != fact->kind) {
         row++;
@@ -754,7 +754,7 @@ void mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     buffer_clear(&draft->noted);
     buffer_clear(&draft->removals);
     draft->is_large = facts->is_large;
-    draft->inherited_aliases = (union message_alias_list){0};
+    draft->inherited_aliases = (union list_of_message_alias){0};
     draft->aliases_size = 0;
     draft->quarantines = 0;
     draft->lists_events = false;

@@ -118,7 +118,7 @@ struct mail_draft {
     /* The removal_of() each recipient from whose mailbox the message was removed. */
     struct buffer removals;
     /* The aliases of the original, and the bytes of all lines about aliases. */
-    union message_alias_list inherited_aliases;
+    union list_of_message_alias inherited_aliases;
     size_t aliases_size;
     bool is_large;
     unsigned quarantines;    /* That hold the message. */

@@ -35,7 +35,7 @@ static bool is(const struct message_outcome *outcome, enum message_disposition d
 /* Adds the recipient if it is not listed. That may take the spare place, which the caller must free again. */
 static struct message_outcome *get_outcome(struct mail_draft *draft, uint64_t rid)
 {
-    union message_outcome_list *list = &draft->record.outcomes;
+    union list_of_message_outcome *list = &draft->record.outcomes;
     for (size_t i = 0; i < list->count; i++) {
         if (draft->outcomes[i].rid == rid && !is(&draft->outcomes[i], MESSAGE_REJECTED)) {
             return &draft->outcomes[i];
@@ -101,7 +101,7 @@ void mail_outcome_answer(struct mail_draft *draft, const struct mail_fact *fact)
 void mail_outcome_reject(struct mail_draft *draft, struct slice recipient, struct slice why,
                          uint64_t at_ms)
 {
-    union message_outcome_list *list = &draft->record.outcomes;
+    union list_of_message_outcome *list = &draft->record.outcomes;
     struct message_outcome next = {.recipient = recipient,
                                    .disposition = mail_outcome_word(MESSAGE_REJECTED),
                                    .response = why,
@@ -160,7 +160,7 @@ static bool repeats(const struct quarantine_event *last, const struct quarantine
 
 static void add_quarantine_event(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    union quarantine_event_list *list = &draft->record.quarantine_events;
+    union list_of_quarantine_event *list = &draft->record.quarantine_events;
     const char *action = fact->kind == MAIL_QUARANTINED ? "quarantined"
                          : fact->kind == MAIL_DELETED   ? "deleted"
                                                         : "released";
@@ -225,7 +225,7 @@ void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact
  * none of them, it stays a release of all. */
 void mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    union message_outcome_list *list = &draft->record.outcomes;
+    union list_of_message_outcome *list = &draft->record.outcomes;
     struct message_outcome *outcome = draft->outcomes;
     while (outcome < draft->outcomes + list->count &&
            (outcome->recipient.size != fact->text.size || fact->text.size == 0 ||
@@ -276,7 +276,7 @@ static void fit_answers(struct mail_draft *draft, bool of_deliveries, size_t *ro
  * first has room of its own, and the others go if theirs do not fit. */
 void mail_outcomes_limit(struct mail_draft *draft)
 {
-    union message_outcome_list *list = &draft->record.outcomes;
+    union list_of_message_outcome *list = &draft->record.outcomes;
     size_t room =
         MAIL_OUTCOMES_SIZE_MAX - list->count * MAIL_OUTCOME_COST - MESSAGE_ADDRESS_SIZE_MAX;
     size_t at = 0;
@@ -309,7 +309,7 @@ static bool is_told_better(const struct mail_draft *draft, size_t at)
 /* One connection may take several recipients one after the other, with one answer. */
 void mail_deliveries_join(struct mail_draft *draft)
 {
-    union message_delivery_list *list = &draft->record.deliveries;
+    union list_of_message_delivery *list = &draft->record.deliveries;
     for (size_t i = list->count; i > 0 && list->count > 1; i--) {
         if (is_told_better(draft, i - 1)) {
             memmove(&draft->deliveries[i - 1], &draft->deliveries[i],

@@ -340,7 +340,7 @@ static bool passes(const struct comparison *comparison, uint64_t result)
 static struct message_record without_recipients(struct message_record message)
 {
     message.recipients = (union codec_texts){0};
-    message.outcomes = (union message_outcome_list){0};
+    message.outcomes = (union list_of_message_outcome){0};
     message.roster = (struct slice){0};
     return message;
 }
@@ -428,7 +428,7 @@ static bool leaves_count_to_copies(struct message_record message)
 {
     struct message_outcome copied = {.disposition =
                                          slice_of(message_disposition_name(MESSAGE_SPLIT))};
-    message.outcomes = (union message_outcome_list){{&copied, 1}};
+    message.outcomes = (union list_of_message_outcome){{&copied, 1}};
     message.recipient_count = 1;
     return record_is_replaced(&message);
 }

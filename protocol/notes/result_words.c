@@ -23,7 +23,7 @@
 /* A longer value would be cut, and lose its "and 12 more". */
 #define ADDRESSES_SIZE_MAX (CODED_VALUE_SIZE_MAX - 32)
 
-static void append(union coded_list *list, struct arena *arena, const struct coded_draft *draft)
+static void append(union list_of_coded *list, struct arena *arena, const struct coded_draft *draft)
 {
     if (list->items == NULL) {
         list->items = arena_alloc(arena, RECORD_REMARKS_MAX, sizeof *list->items);
@@ -142,10 +142,10 @@ static struct coded why_of(const struct record_result *result, struct arena *are
     return coded_make(arena, CODED_BECAUSE_LOGGED(response));
 }
 
-static union coded_list remarks_of(const struct record_result *result, struct arena *arena)
+static union list_of_coded remarks_of(const struct record_result *result, struct arena *arena)
 {
     const struct message_action *own = &result->action;
-    union coded_list list = {0};
+    union list_of_coded list = {0};
     if (result->disarmed.size > 0) {
         append(&list, arena, CODED_MESSAGE_DISARMED(result->disarmed));
     }
@@ -258,7 +258,7 @@ static struct slice find_alarming(struct codec_list findings)
     return (struct slice){0};
 }
 
-static void add_judgement(struct rpc_record *row, struct slice alarm, union coded_list *list,
+static void add_judgement(struct rpc_record *row, struct slice alarm, union list_of_coded *list,
                           struct arena *arena)
 {
     const struct message_judgement *judgement = record_judgement(&row->record);
@@ -276,7 +276,7 @@ static void add_scan(struct rpc_record *row, struct arena *arena)
 {
     const struct slice alarm = find_alarming(row->findings);
     bool said[VERDICT_BLANK_COUNT] = {0};
-    union coded_list list = {0};
+    union list_of_coded list = {0};
     for (size_t i = 0; alarm.size == 0 && i < row->record.verdicts.count; i++) {
         said[record_verdict_blank(row->record.verdicts.items[i])] = true;
     }

@@ -69,7 +69,7 @@ static void read_arrival(struct delivery *delivery)
 static const struct quarantine_event *find_exit(const struct message_record *record,
                                                 const char *action)
 {
-    const union quarantine_event_list events = record->quarantine_events;
+    const union list_of_quarantine_event events = record->quarantine_events;
     return events.count > 0 && slice_is(events.items[events.count - 1].action, action)
                ? &events.items[events.count - 1]
                : NULL;
@@ -104,7 +104,7 @@ static void read_drop(struct delivery *delivery)
 /* The line that tells of a release on this recipient's way; empty if there is none. */
 static struct slice find_release(const struct delivery *delivery)
 {
-    const union message_relation_list relations = delivery->record->relations;
+    const union list_of_message_relation relations = delivery->record->relations;
     const struct quarantine_event *event = find_exit(delivery->record, MESSAGE_RELEASED);
     /* A roster keeps no times. */
     if (event != NULL && (event->at_ms <= delivery->at_ms || delivery->at_ms == 0)) {
@@ -144,7 +144,7 @@ static void read_release(struct delivery *delivery)
  * stand last. */
 static bool has_ended_for_somebody(const struct delivery *delivery)
 {
-    const union message_outcome_list outcomes = delivery->record->outcomes;
+    const union list_of_message_outcome outcomes = delivery->record->outcomes;
     if (delivery->action != NULL) {
         return delivery->action->recipients_unknown;
     }
@@ -154,7 +154,7 @@ static bool has_ended_for_somebody(const struct delivery *delivery)
 
 size_t delivery_holds(const struct delivery *delivery, struct delivery_hold out[DELIVERY_HOLDS_MAX])
 {
-    const union quarantine_event_list events = delivery->record->quarantine_events;
+    const union list_of_quarantine_event events = delivery->record->quarantine_events;
     size_t count = 0;
     if (!delivery_may_be_held(delivery)) {
         return 0;
@@ -230,7 +230,7 @@ static struct delivery derive(const struct message_record *record,
 
 static union codec_texts aliases_of(const struct delivery *delivery, struct arena *arena)
 {
-    const union message_alias_list all = delivery->record->aliases;
+    const union list_of_message_alias all = delivery->record->aliases;
     const uint64_t reaching =
         all.count > 0 ? message_aliases_reaching(all, delivery->outcome.recipient) : 0;
     union codec_texts found = {0};
@@ -278,7 +278,7 @@ static union codec_texts find_unexplained(union codec_texts listed, union delive
 union delivery_list record_deliveries(const struct message_record *record, uint64_t now_ms,
                                       struct arena *arena)
 {
-    const union message_outcome_list outcomes = record->outcomes;
+    const union list_of_message_outcome outcomes = record->outcomes;
     struct message_outcome whole = {
         .disposition = record->disposition, .response = record->response, .at_ms = record->last_ms};
     union delivery_list list = {

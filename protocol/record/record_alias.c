@@ -9,7 +9,7 @@
 
 _Static_assert(MESSAGE_ALIASES_MAX <= 64, "a word has a bit for each alias");
 
-static uint64_t with_member(union message_alias_list aliases, struct slice address)
+static uint64_t with_member(union list_of_message_alias aliases, struct slice address)
 {
     uint64_t found = 0;
     for (size_t i = 0; i < aliases.count; i++) {
@@ -21,7 +21,7 @@ static uint64_t with_member(union message_alias_list aliases, struct slice addre
     return found;
 }
 
-uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice address)
+uint64_t message_aliases_reaching(union list_of_message_alias aliases, struct slice address)
 {
     uint64_t found = with_member(aliases, address);
     for (uint64_t followed = 0; followed != found;) {
@@ -33,7 +33,7 @@ uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice
 }
 
 /* An address that the copy lists already has an outcome or members of its own. */
-void message_aliases_inherit(struct message_record *copy, union message_alias_list aliases,
+void message_aliases_inherit(struct message_record *copy, union list_of_message_alias aliases,
                              struct arena *arena)
 {
     if (aliases.count == 0) {
@@ -41,7 +41,7 @@ void message_aliases_inherit(struct message_record *copy, union message_alias_li
     }
     union codec_texts listed = {
         .items = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *listed.items)};
-    union message_alias_list kept = {
+    union list_of_message_alias kept = {
         .items = arena_alloc(arena, MESSAGE_ALIASES_MAX, sizeof *kept.items)};
     uint64_t reaching = 0;
     for (size_t i = 0; i < copy->recipients.count; i++) {

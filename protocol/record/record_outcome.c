@@ -390,7 +390,7 @@ static void remove_outcome(struct message_record *record, size_t at)
 static void remove_surplus(struct message_record *record, size_t kept, unsigned dispositions,
                            size_t counts[MESSAGE_DISPOSITION_COUNT])
 {
-    const union message_outcome_list *list = &record->outcomes;
+    const union list_of_message_outcome *list = &record->outcomes;
     const struct message_outcome *outcomes = list->items;
     uint64_t highest = highest_rid(record);
     bool has_highest = false;
@@ -477,7 +477,7 @@ static void join(struct message_outcome *known, const struct message_outcome *ot
 }
 
 /* Join each outcome from `second` on to at most one before `second`. */
-static void pair_up(const union message_outcome_list *list, size_t second, enum match match,
+static void pair_up(const union list_of_message_outcome *list, size_t second, enum match match,
                     bool *paired)
 {
     struct message_outcome *outcomes = list->items;
@@ -561,7 +561,7 @@ void message_outcomes_merge(const struct message_record *one, const struct messa
     out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
     /* Without outcomes there is no list, as in a decoded record: readers then take the recipients. */
     out->outcomes =
-        (union message_outcome_list){.items = count > 0 ? outcomes : NULL, .count = count};
+        (union list_of_message_outcome){.items = count > 0 ? outcomes : NULL, .count = count};
     for (enum match match = MATCH_BOTH; match < MATCH_COUNT; match++) {
         pair_up(&out->outcomes, second, match, paired);
     }

@@ -18,33 +18,6 @@
 #define HTTP_PROXY_LOGIN 407
 #define HTTP_LOGIN 401
 
-static const struct codec_field result_fields[] = {
-    CODEC_FIELD(struct record_result, 1, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 2, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
-    CODEC_OPTIONAL(struct record_result, 3, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct record_result, 4, quarantine, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 5, cause, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 6, name, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 7, response, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 8, category, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 9, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
-    CODEC_NESTED_OPTIONAL(struct record_result, 10, action, CODEC_MESSAGE, 0,
-                          &message_action_codec),
-    CODEC_OPTIONAL(struct record_result, 11, central, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct record_result, 12, reason, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 13, state, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 14, aliases, CODEC_TEXTS, MESSAGE_ALIASES_MAX),
-    CODEC_OPTIONAL(struct record_result, 15, disarmed, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct record_result, 16, what, CODEC_MESSAGE, 0, &coded_codec),
-    CODEC_NESTED_OPTIONAL(struct record_result, 17, why, CODEC_MESSAGE, 0, &coded_codec),
-    CODEC_NESTED_OPTIONAL(struct record_result, 18, remarks, CODEC_LIST, RECORD_REMARKS_MAX,
-                          &coded_codec),
-    CODEC_OPTIONAL(struct record_result, 19, held, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct record_result, 20, held_in, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
-    CODEC_OPTIONAL(struct record_result, 21, stripped, CODEC_BOOL, 1),
-};
-const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
-
 struct cause_row {
     const char *begins;
     const char *cause;

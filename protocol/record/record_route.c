@@ -89,14 +89,14 @@ static bool is_host_of_link(const struct message_record *record, struct slice ad
     return false;
 }
 
-union record_observable_list message_outside_observables(const struct message_record *record,
-                                                         struct arena *arena)
+union list_of_record_observable message_outside_observables(const struct message_record *record,
+                                                            struct arena *arena)
 {
     const size_t gateway_count = message_count_relations(record, MESSAGE_HANDED_BY);
     if (gateway_count == 0) {
         return record->observables;
     }
-    union record_observable_list kept = {
+    union list_of_record_observable kept = {
         .items = arena_alloc(arena, record->observables.count, sizeof *kept.items)};
     for (size_t i = 0; i < record->observables.count; i++) {
         const struct record_observable *one = &record->observables.items[i];
@@ -138,7 +138,7 @@ static bool names_next_message(const struct message_record *record, struct slice
 /* A bounce is among the deliveries, too. Its text begins with a status code of failure. */
 static bool is_all_handed_on(const struct message_record *record)
 {
-    const union message_delivery_list deliveries = record->deliveries;
+    const union list_of_message_delivery deliveries = record->deliveries;
     bool has_any = false;
     for (size_t i = 0; i < deliveries.count; i++) {
         if (names_next_message(record, deliveries.items[i].response)) {

@@ -127,7 +127,7 @@ static int compare_texts(const void *left, const void *right)
 union codec_texts record_rejected_addresses(const struct message_record *record,
                                             struct arena *arena)
 {
-    const union message_outcome_list outcomes = record->outcomes;
+    const union list_of_message_outcome outcomes = record->outcomes;
     union codec_texts rejected = {0};
     if (outcomes.count == 0 || !message_has_disposition(record, MESSAGE_REJECTED)) {
         return rejected;

@@ -366,7 +366,7 @@ void roster_expand(struct message_record *record, struct arena *arena)
             outcomes[count++] = outcome_of(record, &all.items[i]);
         }
     }
-    record->outcomes = (union message_outcome_list){.items = outcomes, .count = count};
+    record->outcomes = (union list_of_message_outcome){.items = outcomes, .count = count};
     message_record_settle(record);
 }
 

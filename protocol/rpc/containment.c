@@ -337,7 +337,7 @@ static void list_items(const struct decider *decider, uint64_t now_ms)
  * that mail at its second run, so a group with a barred copy counts only if a person has ticked it. */
 static bool is_group_chosen(const struct decider *decider, size_t group)
 {
-    const union tick_list ticks = decider->choice->ticks;
+    const union list_of_rpc_tick ticks = decider->choice->ticks;
     bool is_chosen = true;
     for (size_t i = 0; i < decider->out->copies.count; i++) {
         is_chosen &=
@@ -380,7 +380,7 @@ static void list_left(const struct decider *decider)
 
 static void warn(const struct decider *decider, const struct coded_draft *draft)
 {
-    union decision_warnings *warnings = &decider->out->warnings;
+    union list_of_coded *warnings = &decider->out->warnings;
     if (warnings->count < DECISION_WARNINGS_MAX) {
         warnings->items[warnings->count++] = coded_make(decider->arena, draft);
     }
@@ -492,7 +492,7 @@ static struct status check_removal(const struct decider *decider)
 
 static struct status take_ticks(struct decider *decider)
 {
-    const union tick_list ticks = decider->choice->ticks;
+    const union list_of_rpc_tick ticks = decider->choice->ticks;
     init_rows(decider);
     if (!decider->choice->starts_empty) {
         tick_as_planned(decider);

@@ -7,15 +7,6 @@
 
 #include "protocol/csv.h"
 
-static const struct codec_field note_fields[] = {
-    CODEC_FIELD(struct rpc_note, 1, code, CODEC_TEXT, CODED_CODE_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct rpc_note, 2, values, CODEC_LIST, CODED_VALUES_MAX,
-                          &coded_value_codec),
-    CODEC_FIELD(struct rpc_note, 3, text, CODEC_TEXT, CODED_TEXT_SIZE_MAX),
-    CODEC_FIELD(struct rpc_note, 4, incomplete, CODEC_BOOL, 1),
-};
-const struct codec rpc_note_codec = CODEC(struct rpc_note, "answer_note", note_fields);
-
 static struct coded coded_of(const struct rpc_note *note)
 {
     return (struct coded){note->code, note->values, note->text};

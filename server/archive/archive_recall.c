@@ -99,7 +99,7 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
         for (size_t at = 0; at < count; at++) {
             all[at + 1] = ((const struct record_observable *)copy->observables.items)[at];
         }
-        copy->observables = (union record_observable_list){.items = all, .count = count + 1};
+        copy->observables = (union list_of_record_observable){.items = all, .count = count + 1};
         ((struct message_story *)recall->stories.items)[recall->stories.count++] = stories[i];
         break;
     }

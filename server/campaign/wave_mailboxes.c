@@ -276,8 +276,8 @@ void wave_mailboxes_choose(struct report *report, const struct wave_reading *rea
     size_t size = 0;
     const struct entry *entries = list_entries(&lister, &count);
     out->found_count = count;
-    out->copies =
-        (union move_copies){.items = arena_alloc(&report->arena, count, sizeof *out->copies.items)};
+    out->copies = (union list_of_move_copy){
+        .items = arena_alloc(&report->arena, count, sizeof *out->copies.items)};
     for (size_t i = 0; i < count && i < STORE_MOVES_STEP_MAX && size < COMMAND_SIZE_MAX; i++) {
         const struct move_copy *copy = &entries[i].copy;
         size += COPY_SIZE + copy->mailbox.size + copy->serial.size + copy->message_id.size +

@@ -18,7 +18,7 @@
 /* What the leader has found for case.confirm. */
 struct wave_removal {
     /* In the report's arena: as many as one command takes, of `found_count`. */
-    union move_copies copies;
+    union list_of_move_copy copies;
     uint64_t found_count;
 };
 

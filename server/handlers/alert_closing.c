@@ -111,8 +111,8 @@ struct finding_job {
     struct report report;
     const struct contained_mail *mail;
     /* In the report's arena. */
-    union alert_numbers alerts;
-    union alert_numbers *out;
+    union list_of_rpc_alert_number alerts;
+    union list_of_rpc_alert_number *out;
     call_step found;
 };
 
@@ -197,7 +197,7 @@ static struct status on_found(struct read_job *read)
 }
 
 struct status alert_closing_find_contained(struct call *call, const struct contained_mail *mail,
-                                           union alert_numbers *out, call_step found)
+                                           union list_of_rpc_alert_number *out, call_step found)
 {
     static const struct read_kind kind = {
         .run = find_settled, .done = on_found, .may_reach = true, .is_always_done = true};

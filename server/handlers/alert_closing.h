@@ -20,7 +20,7 @@
 
 /* What it points to must last as long as the call. */
 struct alert_closing {
-    union alert_numbers alerts;
+    union list_of_rpc_alert_number alerts;
     enum alert_verdict verdict;
     struct slice note;
     /* The case whose containment closes them, or 0. */
@@ -66,6 +66,7 @@ struct contained_mail alert_closing_copy_mail(struct arena *arena,
  */
 MUST_USE struct status alert_closing_find_contained(struct call *call,
                                                     const struct contained_mail *mail,
-                                                    union alert_numbers *out, call_step found);
+                                                    union list_of_rpc_alert_number *out,
+                                                    call_step found);
 
 #endif

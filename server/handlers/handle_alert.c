@@ -254,7 +254,7 @@ static struct status read_closing(struct call *call, const struct rpc_alert_done
         (in->verdict.size > 0 && !store_takes(call->daemon->store, COMMAND_ALERTS_CLOSE))) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
-    union alert_numbers *alerts = &out->alerts;
+    union list_of_rpc_alert_number *alerts = &out->alerts;
     alerts->items = arena_alloc(&call->arena, in->alerts.count + 1, sizeof *alerts->items);
     for (size_t i = 0; i < in->alerts.count; i++) {
         size_t at = 0;

@@ -83,7 +83,7 @@ static struct status read_sources(struct store *store, struct arena *arena,
 }
 
 static void add_grant(struct arena *arena, const char *kind, struct slice name,
-                      const struct coded_draft *draft, union rpc_grant_list *out)
+                      const struct coded_draft *draft, union list_of_rpc_grant *out)
 {
     if (out->count < GRANTS_MAX) {
         out->items[out->count++] =
@@ -112,7 +112,7 @@ static bool did_last(const struct grant_sources *sources, enum command_type type
 
 /* Root on a member is an administrator, and the user may have joined a host of their own. */
 static void add_member(const struct grant_sources *sources, struct arena *arena, uint64_t node_id,
-                       union rpc_grant_list *out)
+                       union list_of_rpc_grant *out)
 {
     const struct member *members = sources->members.items;
     for (size_t i = 0; i < sources->members.count; i++) {
@@ -128,7 +128,7 @@ static bool is_own_token(const struct grant_sources *sources, const struct api_t
 }
 
 static void add_tokens(const struct grant_sources *sources, struct arena *arena,
-                       union rpc_grant_list *out)
+                       union list_of_rpc_grant *out)
 {
     const bool outlast = sources->level < STORE_TOKEN_CREATOR_LEVEL;
     for (size_t i = 0; i < sources->api_tokens.count; i++) {
@@ -156,7 +156,7 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
 }
 
 static void add_recovery_keys(const struct grant_sources *sources, struct arena *arena,
-                              union rpc_grant_list *out)
+                              union list_of_rpc_grant *out)
 {
     const size_t count_before = out->count;
     const struct backup_key *keys = sources->backup.keys.items;
@@ -177,7 +177,7 @@ static void add_recovery_keys(const struct grant_sources *sources, struct arena 
 }
 
 static void add_other_users(const struct grant_sources *sources, struct arena *arena,
-                            union rpc_grant_list *out)
+                            union list_of_rpc_grant *out)
 {
     for (size_t i = 0; i < sources->users.count; i++) {
         const struct operator_view *user = (const struct operator_view *)sources->users.items + i;
@@ -237,7 +237,7 @@ static bool may_have_set_destination(const struct grant_sources *sources)
 }
 
 static void add_services(const struct grant_sources *sources, struct arena *arena,
-                         union rpc_grant_list *out)
+                         union list_of_rpc_grant *out)
 {
     if (made_proxy_secret(sources)) {
         add_grant(arena, "sso_secret", slice_of(""), CODED_GRANT_SSO_SECRET(), out);

@@ -454,8 +454,8 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
         struct message_record *record = (struct message_record *)in->records.items + i;
         /* No log tells who has acted in muster. Records from an archive do, and only an admin can fetch those. */
         if (call->caller.role != RPC_ROLE_ADMIN) {
-            record->actions = (union message_action_list){0};
-            record->judgements = (union message_judgement_list){0};
+            record->actions = (union list_of_message_action){0};
+            record->judgements = (union list_of_message_judgement){0};
         }
         if (call->daemon->file_verdicts != NULL) {
             file_verdicts_mark(call->daemon->file_verdicts, call->daemon->store, &call->arena,

@@ -72,7 +72,7 @@ static struct status list_moves(struct call *call, uint64_t casebook,
     if (in->after.size > 0 && !hex_decode(in->after, place, sizeof place)) {
         return fail_as(STATUS_INVALID, CODED_REMOVAL_AFTER_INVALID());
     }
-    union move_views rows = {0};
+    union list_of_move_view rows = {0};
     const struct status status = store_moves(
         call->daemon->store, &call->arena,
         (struct move_query){

@@ -20,7 +20,7 @@
 struct call;
 struct contained_mail;
 struct wave_removal;
-union alert_numbers;
+union list_of_rpc_alert_number;
 
 /* handle_NAME() for each row of protocol/method_table.h. One that takes another type does not compile. */
 #define ROW(method, handler, name, params, ...)                                                    \

@@ -198,7 +198,7 @@ struct status view_member_named(struct daemon *daemon, struct arena *arena, stru
     return fail_as(STATUS_NOT_FOUND, CODED_MEMBER_NAME_UNKNOWN(slice_cut(name, RPC_NAME_SIZE_MAX)));
 }
 
-static union rpc_registration_methods view_methods(struct arena *arena)
+static union list_of_rpc_registration_method view_methods(struct arena *arena)
 {
     struct rpc_registration_method *all =
         arena_alloc(arena, REGISTRATION_METHOD_COUNT, sizeof *all);
@@ -208,7 +208,7 @@ static union rpc_registration_methods view_methods(struct arena *arena)
                                                   method->is_module,      method->needs_token,
                                                   method->is_movable,     method->enables_export};
     }
-    return (union rpc_registration_methods){{all, REGISTRATION_METHOD_COUNT}};
+    return (union list_of_rpc_registration_method){{all, REGISTRATION_METHOD_COUNT}};
 }
 
 struct status view_registration(struct daemon *daemon, struct arena *arena,

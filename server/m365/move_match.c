@@ -107,7 +107,7 @@ static const char *find_difference(const struct move_copy *copy,
     return has_subject(copy, message) ? NULL : CODE_MOVE_OTHER_SUBJECT;
 }
 
-static bool fits_any(union move_views alike, const struct graph_message *message)
+static bool fits_any(union list_of_move_view alike, const struct graph_message *message)
 {
     for (size_t i = 0; i < alike.count; i++) {
         if (find_difference(&alike.items[i].copy, message) == NULL) {
@@ -117,7 +117,7 @@ static bool fits_any(union move_views alike, const struct graph_message *message
     return false;
 }
 
-static bool is_taken(const struct move_view *row, union move_views alike,
+static bool is_taken(const struct move_view *row, union list_of_move_view alike,
                      const struct graph_message *message)
 {
     for (size_t i = 0; i < alike.count; i++) {
@@ -135,7 +135,7 @@ static bool is_received(const struct move_findings *findings, const struct graph
 }
 
 /* Of the messages that fit and that no other row has, the one that arrived nearest to the delivery; or NULL. */
-static const struct graph_message *pick(const struct move_view *row, union move_views alike,
+static const struct graph_message *pick(const struct move_view *row, union list_of_move_view alike,
                                         const struct move_findings *findings,
                                         union graph_messages messages)
 {
@@ -151,7 +151,7 @@ static const struct graph_message *pick(const struct move_view *row, union move_
     return best;
 }
 
-struct move_match move_match(const struct move_view *row, union move_views alike,
+struct move_match move_match(const struct move_view *row, union list_of_move_view alike,
                              const struct move_findings *findings)
 {
     size_t fitting_count = 0;

@@ -42,7 +42,7 @@ struct move_match {
 };
 
 /* `alike` has the rows with the same mailbox and Message-ID, this one among them. */
-struct move_match move_match(const struct move_view *row, union move_views alike,
+struct move_match move_match(const struct move_view *row, union list_of_move_view alike,
                              const struct move_findings *findings);
 
 #endif

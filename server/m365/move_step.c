@@ -155,7 +155,7 @@ static union graph_messages keep_messages(struct arena *arena, const struct grap
 
 static void compare(struct move_step *step)
 {
-    union move_views alike;
+    union list_of_move_view alike;
     const struct status status = store_moves(
         step->daemon->store, step->arena,
         (struct move_query){MOVES_ALIKE, .key = step->row->key, .count_max = GRAPH_MESSAGES_MAX},

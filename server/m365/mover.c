@@ -35,7 +35,7 @@ static void end_turn(struct mover *mover)
 static struct status propose_results(struct mover *mover)
 {
     struct command command = {.type = COMMAND_MOVES_SETTLE};
-    union move_settlements *list = &command.body.moves_settle.items;
+    union list_of_move_settle *list = &command.body.moves_settle.items;
     list->items = arena_alloc(&mover->arena, mover->step_count, sizeof *list->items);
     for (size_t i = 0; i < mover->step_count; i++) {
         const struct move_step *step = &mover->steps[i];
@@ -138,7 +138,7 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
     struct mover *mover = chore->owner;
     struct store *store = chore->daemon->store;
     struct conditions conditions;
-    union move_views due = {0};
+    union list_of_move_view due = {0};
     (void)now_ms;
     struct status status =
         store_moves(store, &mover->arena,

@@ -268,7 +268,7 @@ static struct status follow_relations(struct step *step, const struct lead *lead
     union story_list own;
     struct status status = read_messages(step, lead->serial, lead->mid, &own);
     for (size_t i = 0; !failed(status) && i < own.count; i++) {
-        const union message_relation_list relations = own.items[i].whole.relations;
+        const union list_of_message_relation relations = own.items[i].whole.relations;
         for (size_t k = 0; !failed(status) && k < relations.count; k++) {
             status = follow_relation(step, &own.items[i], &relations.items[k]);
         }

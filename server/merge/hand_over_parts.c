@@ -89,11 +89,11 @@ static bool may_return(const struct delivery *delivery, const struct message_rec
 }
 
 /* The outcomes of the recipients for whom `next` is the mail that a management appliance has released. */
-static union message_outcome_list find_returned(const struct message_record *first,
-                                                const struct message_record *next,
-                                                struct arena *arena)
+static union list_of_message_outcome find_returned(const struct message_record *first,
+                                                   const struct message_record *next,
+                                                   struct arena *arena)
 {
-    union message_outcome_list found = {0};
+    union list_of_message_outcome found = {0};
     if (!message_may_be_held(first) || next->start_ms <= first->start_ms ||
         (message_original(next) != 0 && !names_as_original(next, first))) {
         return found;
@@ -132,14 +132,14 @@ static bool relate(const struct message_record *first, const struct message_reco
     if (known != NULL) {
         *relation = *known;
     } else if (!was_accepted_as(first, next, arena)) {
-        const union message_outcome_list returned = find_returned(first, next, arena);
+        const union list_of_message_outcome returned = find_returned(first, next, arena);
         if (returned.count == 0) {
             return false;
         }
         part->outcomes = returned;
         relation->reason = returned.items[0].response;
     }
-    part->relations = (union message_relation_list){{relation, 1}};
+    part->relations = (union list_of_message_relation){{relation, 1}};
     return true;
 }
 
@@ -149,7 +149,7 @@ static bool relate(const struct message_record *first, const struct message_reco
 static void inherit_route(const struct message_record *first, const struct message_relation *last,
                           struct arena *arena, struct message_record *part)
 {
-    union message_relation_list *list = &part->relations;
+    union list_of_message_relation *list = &part->relations;
     list->items = arena_alloc(arena, MESSAGE_RELATIONS_MAX, sizeof *list->items);
     if (last != NULL) {
         list->items[list->count++] =
@@ -192,7 +192,7 @@ static void inherit_content(const struct message_record *first, const struct mes
 static void inherit_rejections(const struct message_record *first, struct arena *arena,
                                struct message_record *part)
 {
-    union message_outcome_list *list = &part->outcomes;
+    union list_of_message_outcome *list = &part->outcomes;
     for (size_t i = 0; i < first->outcomes.count && list->count < MESSAGE_OUTCOMES_MAX; i++) {
         if (!message_disposition_is(first->outcomes.items[i].disposition, MESSAGE_REJECTED)) {
             continue;
@@ -219,7 +219,7 @@ static void learn_content(const struct message_record *next, struct arena *arena
         }
     }
     part->attachments = next->attachments;
-    union record_observable_list *seen = &part->observables;
+    union list_of_record_observable *seen = &part->observables;
     seen->items = arena_alloc(arena, next->observables.count, sizeof *seen->items);
     for (size_t i = 0; i < next->observables.count; i++) {
         const struct record_observable *one = &next->observables.items[i];

@@ -135,7 +135,7 @@ static void inherit_recipients(struct message_record expanded, struct arena *are
     out->recipients = (union codec_texts){
         .items = recipients,
         .count = count < MESSAGE_RECIPIENTS_MAX ? count : MESSAGE_RECIPIENTS_MAX};
-    out->outcomes = (union message_outcome_list){.items = outcomes, .count = count};
+    out->outcomes = (union list_of_message_outcome){.items = outcomes, .count = count};
     /* Those that the original does not list were not seen to leave it. */
     out->recipient_count = count + original->recipient_count - message_listed_count(original);
     if (original->roster.size != 0) {

@@ -16,8 +16,8 @@ static bool matches_with(const struct search_terms *terms, const struct message_
 {
     struct message_record alone = *found;
     alone.recipients = recipients;
-    alone.outcomes = (union message_outcome_list){0};
-    alone.aliases = (union message_alias_list){0};
+    alone.outcomes = (union list_of_message_outcome){0};
+    alone.aliases = (union list_of_message_alias){0};
     alone.roster = (struct slice){0};
     return recipients.count > 0 && search_terms_match(terms, &alone);
 }

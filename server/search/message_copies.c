@@ -109,7 +109,7 @@ static struct status add_successors(struct store *store, struct archive_reach *r
                                     struct message_family *family, size_t index)
 {
     const struct message_story *story = family->members[index];
-    const union message_relation_list relations = story->whole.relations;
+    const union list_of_message_relation relations = story->whole.relations;
     const union delivery_list deliveries = record_deliveries(&story->whole, 0, &family->arena);
     struct takeover next = {0};
     struct status status = OK;

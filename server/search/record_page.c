@@ -95,7 +95,7 @@ static void shorten(const struct search_terms *terms, struct rpc_record *row,
     for (size_t i = 0; i < deliveries.count; i++) {
         outcomes[i] = deliveries.items[i].outcome;
     }
-    record->outcomes = (union message_outcome_list){{outcomes, deliveries.count}};
+    record->outcomes = (union list_of_message_outcome){{outcomes, deliveries.count}};
     record->roster = (struct slice){0};
     row->results = delivery_results(deliveries, arena);
     cut_results(&row->results);

@@ -168,7 +168,7 @@ static struct status finish(struct chore *chore, struct status status, struct ap
     (void)outcome;
     if (is_stored && recorder->moves.count > 0) {
         struct command command = {.type = COMMAND_MOVES_SETTLE};
-        union move_settlements *list = &command.body.moves_settle.items;
+        union list_of_move_settle *list = &command.body.moves_settle.items;
         list->items = arena_alloc(&recorder->arena, recorder->moves.count, sizeof *list->items);
         for (; list->count < recorder->moves.count; list->count++) {
             const struct move_view *row = &recorder->moves.items[list->count];

@@ -48,7 +48,7 @@ struct action_recorder {
     struct action_view actions[RECORDER_TURN_MAX];
     bool is_found[RECORDER_TURN_MAX];
     size_t action_count;
-    union move_views moves;
+    union list_of_move_view moves;
     struct codec_list parts;
     /* The first so many parts are for messages of the store, the others for those of the archive. */
     size_t addition_count;

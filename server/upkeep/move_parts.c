@@ -17,7 +17,7 @@ static bool is_same_message(const struct move_copy *one, const struct move_copy 
 }
 
 /* The part has the message's own times, so the message stays where it is in lists, reports and retention. */
-static void add_part(const struct message_record *message, union move_views moves,
+static void add_part(const struct message_record *message, union list_of_move_view moves,
                      struct arena *arena, struct codec_list *out)
 {
     struct buffer marks = {0};
@@ -41,8 +41,8 @@ static void add_part(const struct message_record *message, union move_views move
     buffer_release(&marks);
 }
 
-static struct status add_message(struct store *store, union move_views moves, struct arena *arena,
-                                 struct codec_list *out)
+static struct status add_message(struct store *store, union list_of_move_view moves,
+                                 struct arena *arena, struct codec_list *out)
 {
     const struct move_copy *copy = &moves.items->copy;
     struct arena scratch = {0};
@@ -65,7 +65,7 @@ static struct status add_message(struct store *store, union move_views moves, st
     return status;
 }
 
-struct status move_parts_make(struct store *store, union move_views *moves, size_t part_max,
+struct status move_parts_make(struct store *store, union list_of_move_view *moves, size_t part_max,
                               struct arena *arena, struct codec_list *out)
 {
     struct status status = OK;
@@ -78,8 +78,8 @@ struct status move_parts_make(struct store *store, union move_views *moves, size
                is_same_message(&moves->items[first].copy, &moves->items[end].copy)) {
             end++;
         }
-        status =
-            add_message(store, (union move_views){{moves->items + first, end - first}}, arena, out);
+        status = add_message(store, (union list_of_move_view){{moves->items + first, end - first}},
+                             arena, out);
     }
     moves->count = end;
     return status;

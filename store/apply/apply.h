@@ -47,10 +47,8 @@ void registration_get_standing(struct apply *apply, struct registration_view *ou
 void registration_see(struct apply *apply, const struct appliance_entry *entry);
 
 /* In apply_move.c. */
-extern const struct codec moves_ask_codec;
 
 /* In apply_compress.c. */
-extern const struct codec compressed_block_codec;
 
 /* In apply_import.c: these records of a run's put have just got the last sequences. The array is overwritten. */
 void import_note_stored(struct apply *apply, const struct records_put *put,

@@ -16,17 +16,6 @@
 #include "store/command.h"
 #include "store/remedy_kind.h"
 
-static const struct codec_field action_ask_fields[] = {
-    CODEC_FIELD(struct action_ask, 1, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),
-    CODEC_FIELD(struct action_ask, 2, type, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct action_ask, 3, value, CODEC_TEXT, STORE_KEY_SIZE_MAX),
-    CODEC_FIELD(struct action_ask, 4, module, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_FIELD(struct action_ask, 5, action, CODEC_TEXT, STORE_ACTION_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_ask, 6, title, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_FIELD(struct action_ask, 7, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-COMMAND_CODEC(action_ask);
-
 /* Would `count` more actions push out an item of a batch that still waits? */
 static bool displaces_waiting(struct txn *txn, size_t count)
 {
@@ -79,14 +68,6 @@ enum refusal apply_action_ask(struct apply *apply, const struct action_ask *ask)
     add_action(apply, ask, (struct action_view){0});
     return REFUSAL_NONE;
 }
-
-static const struct codec_field action_settle_fields[] = {
-    CODEC_FIELD(struct action_settle, 1, number, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct action_settle, 2, state, CODEC_U64, ACTION_UNKNOWN),
-    CODEC_OPTIONAL(struct action_settle, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct action_settle, 4, error_coded),
-};
-COMMAND_CODEC(action_settle);
 
 enum refusal apply_action_settle(struct apply *apply, const struct action_settle *settle)
 {
@@ -202,26 +183,6 @@ static void settle_expiry(struct txn *txn, const struct action_view *row,
 }
 
 /* ---- Remedies ---- */
-
-static const struct codec_field remedy_ask_fields[] = {
-    CODEC_NESTED(struct remedy_ask, 1, ask, CODEC_MESSAGE, 0, &action_ask_codec),
-    CODEC_FIELD(struct remedy_ask, 2, remedy, CODEC_U64, REMEDY_KIND_COUNT - 1),
-    CODEC_FIELD(struct remedy_ask, 3, appliances, CODEC_TEXTS, STORE_ENTRIES_MAX),
-    CODEC_OPTIONAL(struct remedy_ask, 4, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct remedy_ask, 5, mid, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct remedy_ask, 6, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct remedy_ask, 7, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct remedy_ask, 8, gateway_mid, CODEC_U64, UINT64_MAX, 5),
-    CODEC_SINCE(struct remedy_ask, 9, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX, 5),
-    CODEC_SINCE(struct remedy_ask, 10, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX, 5),
-    CODEC_NESTED_OPTIONAL(struct remedy_ask, 11, search, CODEC_MESSAGE, 0, &remedy_search_codec),
-    CODEC_SINCE(struct remedy_ask, 12, term_id, CODEC_BYTES, STORE_HASH_SIZE, 5),
-    CODEC_SINCE(struct remedy_ask, 13, expires_ms, CODEC_U64, UINT64_MAX, 5),
-    CODEC_SINCE(struct remedy_ask, 14, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX, 5),
-    CODEC_SINCE(struct remedy_ask, 15, received_ms, CODEC_U64, UINT64_MAX, 5),
-    CODEC_SINCE(struct remedy_ask, 16, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX, 5),
-};
-COMMAND_CODEC(remedy_ask);
 
 static bool has_valid_appliances(const struct remedy_ask *remedy)
 {
@@ -344,13 +305,6 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
     return REFUSAL_NONE;
 }
 
-static const struct codec_field remedy_settle_fields[] = {
-    CODEC_FIELD(struct remedy_settle, 1, number, CODEC_U64, UINT32_MAX),
-    CODEC_NESTED(struct remedy_settle, 2, outcome, CODEC_MESSAGE, 0, &remedy_outcome_codec),
-    CODEC_SINCE(struct remedy_settle, 3, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX, 5),
-};
-COMMAND_CODEC(remedy_settle);
-
 /* Once no gateway is left, the action has the worst state of all, and the first error of that state. */
 static void sum_up(struct action_view *row, char error[STORE_TEXT_SIZE_MAX])
 {
@@ -407,12 +361,6 @@ static void audit_item(struct apply *apply, struct command *item)
     audit_target(apply->txn, item, target);
     audit_write(apply->txn, apply->index, item, target, REFUSAL_NONE);
 }
-
-static const struct codec_field remedies_ask_fields[] = {
-    CODEC_NESTED(struct remedies_ask, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
-                 &remedy_ask_codec),
-};
-COMMAND_CODEC(remedies_ask);
 
 /* Failed actions give way, the oldest first, so that a large batch can be tried again in its case. */
 static bool has_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
@@ -492,14 +440,6 @@ enum refusal apply_remedies_ask(struct apply *apply, const struct remedies_ask *
     return refusal;
 }
 
-static const struct codec_field containment_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct containment, 1, opening, CODEC_MESSAGE, 0, &case_contain_codec),
-    CODEC_NESTED_OPTIONAL(struct containment, 2, addition, CODEC_MESSAGE, 0, &case_add_codec),
-    CODEC_NESTED_OPTIONAL(struct containment, 3, batch, CODEC_MESSAGE, 0, &remedies_ask_codec),
-    CODEC_NESTED_OPTIONAL(struct containment, 4, moves, CODEC_MESSAGE, 0, &moves_ask_codec),
-};
-COMMAND_CODEC(containment);
-
 enum refusal precondition_containment(struct apply *apply, const struct containment *containment)
 {
     return containment->addition.casebook != 0
@@ -560,12 +500,6 @@ enum refusal apply_containment(struct apply *apply, const struct containment *co
     apply->value = (uint32_t)casebook;
     return REFUSAL_NONE;
 }
-
-static const struct codec_field remedies_settle_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct remedies_settle, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
-                          &remedy_settle_codec),
-};
-COMMAND_CODEC(remedies_settle);
 
 /* The words of a mark stand in for the outcome until there is one. */
 static void mark_sent(struct txn *txn, const struct remedy_settle *mark)

@@ -82,14 +82,6 @@ static void enter_finding(struct alerts *alerts, const struct alert_finding *fin
     }
 }
 
-static const struct codec_field alerts_raise_fields[] = {
-    CODEC_FIELD(struct alerts_raise, 1, after, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct alerts_raise, 2, through, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct alerts_raise, 3, findings, CODEC_LIST, STORE_FINDINGS_MAX,
-                          &alert_finding_codec),
-};
-COMMAND_CODEC(alerts_raise);
-
 enum refusal precondition_alerts_raise(struct apply *apply, const struct alerts_raise *raise)
 {
     struct alert_counters counters;
@@ -136,12 +128,6 @@ static void close_alert(struct apply *apply, struct alert_view *alert, struct sl
     alert_counters_put(apply->txn, &counters);
 }
 
-static const struct codec_field alert_close_fields[] = {
-    CODEC_FIELD(struct alert_close, 1, alert, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct alert_close, 2, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX, 6),
-};
-COMMAND_CODEC(alert_close);
-
 enum refusal apply_alert_close(struct apply *apply, const struct alert_close *close)
 {
     struct alert_view alert;
@@ -155,20 +141,6 @@ enum refusal apply_alert_close(struct apply *apply, const struct alert_close *cl
     close_alert(apply, &alert, apply->stamp->actor, close->note);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field closed_fields[] = {
-    CODEC_FIELD(struct closed_alert, 1, number, CODEC_U64, UINT64_MAX),
-};
-static const struct codec closed_codec = CODEC(struct closed_alert, "closed_alert", closed_fields);
-
-static const struct codec_field alerts_close_fields[] = {
-    CODEC_NESTED(struct alerts_close, 1, alerts, CODEC_LIST, STORE_CLOSED_ALERTS_MAX,
-                 &closed_codec),
-    CODEC_OPTIONAL(struct alerts_close, 2, verdict, CODEC_U64, ALERT_VERDICT_PHISHING),
-    CODEC_OPTIONAL(struct alerts_close, 3, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct alerts_close, 4, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(alerts_close);
 
 enum refusal apply_alerts_close(struct apply *apply, const struct alerts_close *close)
 {
@@ -189,11 +161,6 @@ enum refusal apply_alerts_close(struct apply *apply, const struct alerts_close *
     }
     return REFUSAL_NONE;
 }
-
-static const struct codec_field alert_reopen_fields[] = {
-    CODEC_FIELD(struct alert_reopen, 1, alert, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(alert_reopen);
 
 enum refusal apply_alert_reopen(struct apply *apply, const struct alert_reopen *reopen)
 {
@@ -222,19 +189,6 @@ enum refusal apply_alert_reopen(struct apply *apply, const struct alert_reopen *
 }
 
 /* ---- Requests for a release ---- */
-
-static const struct codec_field release_ask_fields[] = {
-    CODEC_FIELD(struct release_ask, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct release_ask, 2, mid, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct release_ask, 3, start_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct release_ask, 4, recipient, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_ask, 5, sender, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_ask, 6, subject, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_ask, 7, quarantine, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_FIELD(struct release_ask, 8, search, CODEC_TEXT, STORE_ALERT_SEARCH_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_ask, 9, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-};
-COMMAND_CODEC(release_ask);
 
 enum refusal apply_release_ask(struct apply *apply, const struct release_ask *ask)
 {
@@ -269,23 +223,10 @@ enum refusal apply_release_ask(struct apply *apply, const struct release_ask *as
     return REFUSAL_NONE;
 }
 
-static const struct codec_field release_decline_fields[] = {
-    CODEC_FIELD(struct release_decline, 1, alert, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct release_decline, 2, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX, 6),
-};
-COMMAND_CODEC(release_decline);
-
 enum refusal apply_release_decline(struct apply *apply, const struct release_decline *decline)
 {
     return apply_alert_close(apply, &(struct alert_close){decline->alert, decline->note});
 }
-
-static const struct codec_field release_settle_fields[] = {
-    CODEC_FIELD(struct release_settle, 1, alert, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct release_settle, 2, outcome, CODEC_U64, RELEASE_EXPIRED),
-    CODEC_OPTIONAL(struct release_settle, 3, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-};
-COMMAND_CODEC(release_settle);
 
 enum refusal apply_release_settle(struct apply *apply, const struct release_settle *settle)
 {
@@ -315,15 +256,6 @@ static size_t find_watch(struct codec_list watches, struct slice name)
     return at;
 }
 
-static const struct codec_field watch_add_fields[] = {
-    CODEC_FIELD(struct watch_add, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct watch_add, 2, search, CODEC_TEXT, STORE_WATCH_SEARCH_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct watch_add, 3, indicators, CODEC_LIST, STORE_INDICATORS_MAX,
-                          &observable_codec),
-    CODEC_OPTIONAL(struct watch_add, 4, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(watch_add);
-
 enum refusal apply_watch_add(struct apply *apply, const struct watch_add *add)
 {
     const struct codec_list watches = watch_rows_get(apply->txn);
@@ -349,11 +281,6 @@ enum refusal apply_watch_add(struct apply *apply, const struct watch_add *add)
     watch_indicators_put(apply->txn, add->name, add->indicators);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field watch_remove_fields[] = {
-    CODEC_FIELD(struct watch_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(watch_remove);
 
 enum refusal apply_watch_remove(struct apply *apply, const struct watch_remove *remove)
 {

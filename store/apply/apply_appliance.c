@@ -7,34 +7,6 @@
 #include "rows/appliance_row.h"
 #include "store/command.h"
 
-static const struct codec_field arrival_fields[] = {
-    CODEC_FIELD(struct appliance_arrival, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 2, host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 3, logs, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 4, records, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 5, lines, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 6, lines_not_understood, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct appliance_arrival, 7, current, CODEC_BOOL, 1),
-    CODEC_SINCE(struct appliance_arrival, 8, misread, CODEC_U64, UINT32_MAX, 6),
-};
-static const struct codec arrival_codec =
-    CODEC(struct appliance_arrival, "arrival", arrival_fields);
-
-static const struct codec_field source_fields[] = {
-    CODEC_FIELD(struct appliance_source, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct appliance_source, 2, log, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct appliance_source, 3, feed, CODEC_TEXT, STORE_FEED_SIZE_MAX),
-};
-static const struct codec source_codec = CODEC(struct appliance_source, "source", source_fields);
-
-static const struct codec_field appliances_note_fields[] = {
-    CODEC_NESTED(struct appliances_note, 1, arrivals, CODEC_LIST, STORE_APPLIANCES_MAX,
-                 &arrival_codec),
-    CODEC_NESTED_OPTIONAL(struct appliances_note, 2, sources, CODEC_LIST, STORE_NOTED_SOURCES_MAX,
-                          &source_codec),
-};
-COMMAND_CODEC(appliances_note);
-
 /* The last `period_count` periods of `counts`, with `count` added to the one that has `at_ms`. They
  * are written to `out`, which has room for so many. */
 static struct codec_list add_count(struct codec_list counts, uint64_t at_ms, uint64_t count,
@@ -149,11 +121,6 @@ enum refusal apply_appliances_note(struct apply *apply, const struct appliances_
     }
     return REFUSAL_NONE;
 }
-
-static const struct codec_field appliance_forget_fields[] = {
-    CODEC_FIELD(struct appliance_forget, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-};
-COMMAND_CODEC(appliance_forget);
 
 enum refusal apply_appliance_forget(struct apply *apply, const struct appliance_forget *forget)
 {

@@ -40,14 +40,6 @@ static void cancel_purge(struct archive_view *row)
     row->months.count = count;
 }
 
-static const struct codec_field archive_enable_fields[] = {
-    CODEC_NESTED(struct archive_enable, 1, place, CODEC_MESSAGE, 0, &archive_place_codec),
-    CODEC_FIELD(struct archive_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct archive_enable, 3, version_base, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct archive_enable, 4, adopted_before_ms, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(archive_enable);
-
 enum refusal precondition_archive_enable(struct apply *apply, const struct archive_enable *enable)
 {
     const struct archive_place *place = &enable->place;
@@ -84,11 +76,6 @@ enum refusal apply_archive_enable(struct apply *apply, const struct archive_enab
     return REFUSAL_NONE;
 }
 
-static const struct codec_field archive_disable_fields[] = {
-    CODEC_FIELD(struct archive_disable, 1, generation, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(archive_disable);
-
 enum refusal precondition_archive_disable(struct apply *apply,
                                           const struct archive_disable *disable)
 {
@@ -116,15 +103,6 @@ enum refusal apply_archive_disable(struct apply *apply, const struct archive_dis
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field archive_advance_fields[] = {
-    CODEC_FIELD(struct archive_advance, 1, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_advance, 2, from, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_advance, 3, to, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_advance, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct archive_advance, 5, error_coded),
-};
-COMMAND_CODEC(archive_advance);
 
 enum refusal precondition_archive_advance(struct apply *apply,
                                           const struct archive_advance *advance)
@@ -161,15 +139,6 @@ enum refusal apply_archive_advance(struct apply *apply, const struct archive_adv
 
 /* ---- The ledger ---- */
 
-static const struct codec_field archive_count_fields[] = {
-    CODEC_FIELD(struct archive_count, 1, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_count, 2, ledger_version, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct archive_count, 3, months, CODEC_LIST, STORE_ARCHIVE_MONTHS_MAX,
-                          &archive_month_codec),
-    CODEC_OPTIONAL(struct archive_count, 4, mark, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(archive_count);
-
 enum refusal precondition_archive_count(struct apply *apply, const struct archive_count *count)
 {
     struct archive_view row;
@@ -191,12 +160,6 @@ enum refusal apply_archive_count(struct apply *apply, const struct archive_count
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field archive_repair_fields[] = {
-    CODEC_FIELD(struct archive_repair, 1, generation, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct archive_repair, 2, difference, CODEC_MESSAGE, 0, &archive_difference_codec),
-};
-COMMAND_CODEC(archive_repair);
 
 enum refusal precondition_archive_repair(struct apply *apply, const struct archive_repair *repair)
 {
@@ -220,11 +183,6 @@ enum refusal apply_archive_repair(struct apply *apply, const struct archive_repa
     return REFUSAL_NONE;
 }
 
-static const struct codec_field archive_retain_fields[] = {
-    CODEC_OPTIONAL(struct archive_retain, 1, days, CODEC_U64, RETENTION_DAYS_MAX),
-};
-COMMAND_CODEC(archive_retain);
-
 enum refusal apply_archive_retain(struct apply *apply, const struct archive_retain *retain)
 {
     struct archive_view row;
@@ -236,13 +194,6 @@ enum refusal apply_archive_retain(struct apply *apply, const struct archive_reta
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field archive_expire_fields[] = {
-    CODEC_OPTIONAL(struct archive_expire, 1, mail_before_month, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct archive_expire, 2, web_before_month, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct archive_expire, 3, count, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(archive_expire);
 
 enum refusal precondition_archive_expire(struct apply *apply, const struct archive_expire *expire)
 {
@@ -272,11 +223,6 @@ enum refusal apply_archive_expire(struct apply *apply, const struct archive_expi
     return REFUSAL_NONE;
 }
 
-static const struct codec_field archive_forget_fields[] = {
-    CODEC_FIELD(struct archive_forget, 1, count, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(archive_forget);
-
 enum refusal precondition_archive_forget(struct apply *apply, const struct archive_forget *forget)
 {
     struct archive_view row;
@@ -301,13 +247,6 @@ enum refusal apply_archive_forget(struct apply *apply, const struct archive_forg
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field archive_gap_fields[] = {
-    CODEC_FIELD(struct archive_gap, 1, lineage, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct archive_gap, 2, from_ms, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct archive_gap, 3, lacking, CODEC_MESSAGE, 0, &archive_difference_codec),
-};
-COMMAND_CODEC(archive_gap);
 
 enum refusal precondition_archive_gap(struct apply *apply, const struct archive_gap *gap)
 {

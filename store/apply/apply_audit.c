@@ -10,11 +10,6 @@
 #include "audit.h"
 #include "store/command.h"
 
-static const struct codec_field audit_trim_fields[] = {
-    CODEC_FIELD(struct audit_trim, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(audit_trim);
-
 enum refusal apply_audit_trim(struct apply *apply, const struct audit_trim *trim)
 {
     struct txn *txn = apply->txn;
@@ -39,22 +34,12 @@ enum refusal apply_audit_trim(struct apply *apply, const struct audit_trim *trim
     return REFUSAL_NONE;
 }
 
-static const struct codec_field snapshot_take_fields[] = {
-    CODEC_FIELD(struct snapshot_take, 1, node, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(snapshot_take);
-
 enum refusal apply_snapshot_take(struct apply *apply, const struct snapshot_take *take)
 {
     (void)apply;
     (void)take;
     return REFUSAL_NONE;
 }
-
-static const struct codec_field cloud_probe_fields[] = {
-    CODEC_FIELD(struct cloud_probe, 1, mode, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(cloud_probe);
 
 enum refusal apply_cloud_probe(struct apply *apply, const struct cloud_probe *probe)
 {
@@ -64,11 +49,6 @@ enum refusal apply_cloud_probe(struct apply *apply, const struct cloud_probe *pr
 }
 
 #ifdef MUSTER_NEXT
-static const struct codec_field next_probe_fields[] = {
-    CODEC_FIELD(struct next_probe, 1, text, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-COMMAND_CODEC(next_probe);
-
 enum refusal apply_next_probe(struct apply *apply, const struct next_probe *probe)
 {
     (void)apply;

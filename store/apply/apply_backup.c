@@ -44,24 +44,12 @@ static enum refusal put_with_key(struct apply *apply, const struct backup_view *
     return REFUSAL_NONE;
 }
 
-static const struct codec_field recovery_key_add_fields[] = {
-    CODEC_FIELD(struct recovery_key_add, 1, id, CODEC_TEXT, BACKUP_KEY_ID_SIZE),
-    CODEC_FIELD(struct recovery_key_add, 2, public_key, CODEC_BYTES, BACKUP_PUBLIC_KEY_SIZE),
-};
-COMMAND_CODEC(recovery_key_add);
-
 enum refusal apply_recovery_key_add(struct apply *apply, const struct recovery_key_add *add)
 {
     struct backup_view row;
     backup_row_get(apply->txn, &row);
     return put_with_key(apply, &row, add->id, add->public_key);
 }
-
-static const struct codec_field recovery_key_replace_fields[] = {
-    CODEC_FIELD(struct recovery_key_replace, 1, id, CODEC_TEXT, BACKUP_KEY_ID_SIZE),
-    CODEC_FIELD(struct recovery_key_replace, 2, public_key, CODEC_BYTES, BACKUP_PUBLIC_KEY_SIZE),
-};
-COMMAND_CODEC(recovery_key_replace);
 
 enum refusal apply_recovery_key_replace(struct apply *apply,
                                         const struct recovery_key_replace *replace)
@@ -73,13 +61,6 @@ enum refusal apply_recovery_key_replace(struct apply *apply,
     row.revoked_epoch = cluster_of(apply).key_epoch;
     return put_with_key(apply, &row, replace->id, replace->public_key);
 }
-
-static const struct codec_field snapshot_saved_fields[] = {
-    CODEC_FIELD(struct snapshot_saved, 1, node, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct snapshot_saved, 2, key_epoch, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct snapshot_saved, 3, lasting, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(snapshot_saved);
 
 enum refusal apply_snapshot_saved(struct apply *apply, const struct snapshot_saved *saved)
 {
@@ -96,12 +77,6 @@ enum refusal apply_snapshot_saved(struct apply *apply, const struct snapshot_sav
     backup_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field snapshot_copied_fields[] = {
-    CODEC_FIELD(struct snapshot_copied, 1, taken_at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct snapshot_copied, 2, to, CODEC_TEXT, BACKUP_PLACE_SIZE_MAX),
-};
-COMMAND_CODEC(snapshot_copied);
 
 /* A time in the future comes from a wrong clock, and must not hide that copies have stopped. */
 enum refusal apply_snapshot_copied(struct apply *apply, const struct snapshot_copied *copied)

@@ -225,15 +225,6 @@ static void merge(struct apply *apply, struct case_view *row, const struct case_
     settle_saved(apply, row, look, in_doubt);
 }
 
-static const struct codec_field case_merge_fields[] = {
-    CODEC_FIELD(struct case_merge, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct case_merge, 2, content, CODEC_MESSAGE, 0, &case_content_codec),
-    CODEC_OPTIONAL(struct case_merge, 4, in_doubt, CODEC_BOOL, 1),
-    CODEC_NESTED_OPTIONAL(struct case_merge, 5, withheld, CODEC_LIST, STORE_CASE_OBSERVABLES_MAX,
-                          &observable_codec),
-};
-COMMAND_CODEC(case_merge);
-
 enum refusal apply_case_merge(struct apply *apply, const struct case_merge *command)
 {
     struct case_view before;
@@ -271,13 +262,6 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
     case_write(apply, &before, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field case_mirror_fields[] = {
-    CODEC_OPTIONAL(struct case_mirror, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_mirror, 2, key, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_NESTED(struct case_mirror, 3, content, CODEC_MESSAGE, 0, &case_content_codec),
-};
-COMMAND_CODEC(case_mirror);
 
 enum refusal apply_case_mirror(struct apply *apply, const struct case_mirror *mirror)
 {
@@ -330,13 +314,6 @@ enum refusal apply_case_mirror(struct apply *apply, const struct case_mirror *mi
     return REFUSAL_NONE;
 }
 
-static const struct codec_field case_begin_fields[] = {
-    CODEC_FIELD(struct case_begin, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct case_begin, 2, withheld, CODEC_LIST, STORE_CASE_OBSERVABLES_MAX,
-                          &observable_codec),
-};
-COMMAND_CODEC(case_begin);
-
 enum refusal apply_case_begin(struct apply *apply, const struct case_begin *begin)
 {
     struct case_view row;
@@ -358,15 +335,6 @@ enum refusal apply_case_begin(struct apply *apply, const struct case_begin *begi
     case_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field case_settle_fields[] = {
-    CODEC_FIELD(struct case_settle, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_settle, 2, revision, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_settle, 3, fault, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct case_settle, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct case_settle, 5, error_coded),
-};
-COMMAND_CODEC(case_settle);
 
 enum refusal apply_case_settle(struct apply *apply, const struct case_settle *settle)
 {

@@ -61,20 +61,6 @@ static void make_current(struct apply *apply, uint64_t id)
     case_person_put(apply->txn, &person);
 }
 
-static const struct codec_field case_new_fields[] = {
-    CODEC_OPTIONAL(struct case_new, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_new, 2, key, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_new, 3, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_new, 4, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
-    CODEC_FIELD(struct case_new, 5, tlp, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_NESTED_OPTIONAL(struct case_new, 6, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
-                          &observable_codec),
-    CODEC_OPTIONAL(struct case_new, 7, current, CODEC_BOOL, 1),
-    CODEC_SINCE(struct case_new, 8, subject, CODEC_TEXT, STORE_TITLE_SIZE_MAX,
-                STORE_CASE_CAMPAIGN_LEVEL),
-};
-COMMAND_CODEC(case_new);
-
 enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
 {
     struct case_counters counters;
@@ -116,13 +102,6 @@ enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
     return done(apply, COMMAND_CASE_NEW, new->request, row.id);
 }
 
-static const struct codec_field case_contain_fields[] = {
-    CODEC_NESTED(struct case_contain, 1, opening, CODEC_MESSAGE, 0, &case_new_codec),
-    CODEC_FIELD(struct case_contain, 2, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX),
-    CODEC_SINCE(struct case_contain, 3, audit_seen, CODEC_U64, UINT64_MAX, 8),
-};
-COMMAND_CODEC(case_contain);
-
 enum refusal precondition_case_contain(struct apply *apply, const struct case_contain *contain)
 {
     static const enum command_type changes[] = {COMMAND_CASE_CONTAIN, 0};
@@ -143,17 +122,6 @@ enum refusal apply_case_contain(struct apply *apply, const struct case_contain *
     }
     return refusal;
 }
-
-static const struct codec_field case_add_fields[] = {
-    CODEC_OPTIONAL(struct case_add, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
-                          &observable_codec),
-    CODEC_SINCE(struct case_add, 4, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX,
-                STORE_CASE_CAMPAIGN_LEVEL),
-    COMMAND_AUDIT_SEEN(struct case_add, 5),
-};
-COMMAND_CODEC(case_add);
 
 static void resume_with_wave(struct apply *apply, struct case_view *row, struct slice wave)
 {
@@ -200,14 +168,6 @@ enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
     return done(apply, COMMAND_CASE_ADD, add->request, added);
 }
 
-static const struct codec_field case_drop_fields[] = {
-    CODEC_OPTIONAL(struct case_drop, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_drop, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct case_drop, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
-                 &observable_codec),
-};
-COMMAND_CODEC(case_drop);
-
 enum refusal apply_case_drop(struct apply *apply, const struct case_drop *drop)
 {
     struct case_view before;
@@ -225,16 +185,6 @@ enum refusal apply_case_drop(struct apply *apply, const struct case_drop *drop)
     }
     return done(apply, COMMAND_CASE_DROP, drop->request, dropped);
 }
-
-static const struct codec_field case_edit_fields[] = {
-    CODEC_OPTIONAL(struct case_edit, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_edit, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct case_edit, 3, revision, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_edit, 4, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_edit, 5, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_edit, 6, tlp, CODEC_U64, STORE_ENUM_MAX),
-};
-COMMAND_CODEC(case_edit);
 
 /* apply_case_edit() answers a request that is repeated or invalid. */
 enum refusal precondition_case_edit(struct apply *apply, const struct case_edit *edit)
@@ -288,14 +238,6 @@ static void drop_note(struct case_view *row, uint64_t id)
     }
 }
 
-static const struct codec_field case_note_fields[] = {
-    CODEC_OPTIONAL(struct case_note, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_note, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_note, 3, text, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_note, 4, remove, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(case_note);
-
 enum refusal apply_case_note(struct apply *apply, const struct case_note *note)
 {
     struct case_view before;
@@ -320,12 +262,6 @@ enum refusal apply_case_note(struct apply *apply, const struct case_note *note)
     case_write(apply, &before, &row);
     return done(apply, COMMAND_CASE_NOTE, note->request, 0);
 }
-
-static const struct codec_field case_current_fields[] = {
-    CODEC_OPTIONAL(struct case_current, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_current, 2, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(case_current);
 
 enum refusal apply_case_current(struct apply *apply, const struct case_current *current)
 {
@@ -364,31 +300,15 @@ static enum refusal set_closed(struct apply *apply, uint64_t id, bool is_closed)
     return REFUSAL_NONE;
 }
 
-static const struct codec_field case_close_fields[] = {
-    CODEC_FIELD(struct case_close, 1, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(case_close);
-
 enum refusal apply_case_close(struct apply *apply, const struct case_close *command)
 {
     return set_closed(apply, command->casebook, true);
 }
 
-static const struct codec_field case_reopen_fields[] = {
-    CODEC_FIELD(struct case_reopen, 1, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(case_reopen);
-
 enum refusal apply_case_reopen(struct apply *apply, const struct case_reopen *command)
 {
     return set_closed(apply, command->casebook, false);
 }
-
-static const struct codec_field case_assign_fields[] = {
-    CODEC_FIELD(struct case_assign, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_assign, 2, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(case_assign);
 
 enum refusal apply_case_assign(struct apply *apply, const struct case_assign *assign)
 {
@@ -402,13 +322,6 @@ enum refusal apply_case_assign(struct apply *apply, const struct case_assign *as
     }
     return REFUSAL_NONE;
 }
-
-static const struct codec_field case_tick_fields[] = {
-    CODEC_FIELD(struct case_tick, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct case_tick, 2, keys, CODEC_BYTES, STORE_CASE_TICKS_MAX * sizeof(uint64_t)),
-    CODEC_OPTIONAL(struct case_tick, 3, undo, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(case_tick);
 
 enum refusal apply_case_tick(struct apply *apply, const struct case_tick *tick)
 {
@@ -463,13 +376,6 @@ static struct case_view remains_of(const struct case_view *row)
         .removing = true,
     };
 }
-
-static const struct codec_field case_remove_fields[] = {
-    CODEC_OPTIONAL(struct case_remove, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_remove, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_remove, 3, in_cloud, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(case_remove);
 
 enum refusal apply_case_remove(struct apply *apply, const struct case_remove *remove)
 {

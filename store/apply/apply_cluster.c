@@ -30,16 +30,6 @@ static bool is_hex(struct slice text, size_t size)
     return true;
 }
 
-static const struct codec_field cluster_init_fields[] = {
-    CODEC_FIELD(struct cluster_init, 1, cluster_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct cluster_init, 2, ca_certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_FIELD(struct cluster_init, 3, sealed_ca_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct cluster_init, 4, key_epoch, CODEC_U64, UINT32_MAX),
-    CODEC_NESTED(struct cluster_init, 5, member, CODEC_MESSAGE, 0, &member_codec),
-    LEFTOVERS_FIELD(struct cluster_init, 6),
-};
-COMMAND_CODEC(cluster_init);
-
 enum refusal apply_cluster_init(struct apply *apply, const struct cluster_init *init)
 {
     struct cluster_view cluster;
@@ -86,11 +76,6 @@ static bool are_voters(uint64_t voters)
     return voters % 2 == 1 && voters <= STORE_VOTERS_MAX;
 }
 
-static const struct codec_field settings_set_fields[] = {
-    CODEC_OPTIONAL(struct settings_set, 1, voters, CODEC_U64, STORE_ENUM_MAX),
-};
-COMMAND_CODEC(settings_set);
-
 enum refusal apply_settings_set(struct apply *apply, const struct settings_set *set)
 {
     struct cluster_view cluster = {0};
@@ -108,11 +93,6 @@ enum refusal apply_settings_set(struct apply *apply, const struct settings_set *
     cluster_row_put(apply->txn, &cluster);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field level_raise_fields[] = {
-    CODEC_FIELD(struct level_raise, 1, level, CODEC_U64, STORE_LEVEL_MAX),
-};
-COMMAND_CODEC(level_raise);
 
 enum refusal apply_level_raise(struct apply *apply, const struct level_raise *raise)
 {
@@ -151,12 +131,6 @@ enum refusal apply_level_raise(struct apply *apply, const struct level_raise *ra
     tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field cluster_form_fields[] = {
-    CODEC_FIELD(struct cluster_form, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct cluster_form, 2, voters, CODEC_U64, STORE_ENUM_MAX),
-};
-COMMAND_CODEC(cluster_form);
 
 enum refusal apply_cluster_form(struct apply *apply, const struct cluster_form *form)
 {
@@ -215,11 +189,6 @@ static enum refusal lock_for_join(struct apply *apply, struct cluster_view *clus
     return REFUSAL_NONE;
 }
 
-static const struct codec_field standing_set_fields[] = {
-    CODEC_FIELD(struct standing_set, 1, standing, CODEC_U64, STORE_ENUM_MAX),
-};
-COMMAND_CODEC(standing_set);
-
 enum refusal apply_standing_set(struct apply *apply, const struct standing_set *set)
 {
     struct cluster_view cluster = {0};
@@ -256,14 +225,6 @@ static const struct join_token_view *oldest_spent(const struct codec_list *token
     return oldest;
 }
 
-static const struct codec_field join_token_create_fields[] = {
-    CODEC_FIELD(struct join_token_create, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct join_token_create, 2, secret_hash, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct join_token_create, 3, expires_at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct join_token_create, 4, for_name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(join_token_create);
-
 enum refusal apply_join_token_create(struct apply *apply, const struct join_token_create *create)
 {
     struct cluster_view cluster = {0};
@@ -279,10 +240,10 @@ enum refusal apply_join_token_create(struct apply *apply, const struct join_toke
     if (token_is_orphaned(apply->txn, apply->stamp->actor)) {
         return REFUSAL_OPERATOR_UNKNOWN;
     }
-    if (row_get(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_row_codec, &token)) {
+    if (row_get(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_NAME_EXISTS;
     }
-    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_row_codec);
+    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
     if (tokens.count >= STORE_TOKENS_MAX) {
         const struct join_token_view *spent = oldest_spent(&tokens, apply->stamp->at_ms);
         if (spent == NULL) {
@@ -298,19 +259,14 @@ enum refusal apply_join_token_create(struct apply *apply, const struct join_toke
         .for_name = create->for_name,
         .created_by = apply->stamp->actor,
     };
-    row_put(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_row_codec, &token);
+    row_put(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_view_codec, &token);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field join_token_revoke_fields[] = {
-    CODEC_FIELD(struct join_token_revoke, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(join_token_revoke);
 
 enum refusal apply_join_token_revoke(struct apply *apply, const struct join_token_revoke *revoke)
 {
     struct join_token_view token;
-    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, revoke->token_id, &join_token_row_codec, &token)) {
+    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, revoke->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_TOKEN_UNKNOWN;
     }
     if (token.used_at_ms != 0) {
@@ -320,6 +276,6 @@ enum refusal apply_join_token_revoke(struct apply *apply, const struct join_toke
         return REFUSAL_TOKEN_REVOKED;
     }
     token.revoked_at_ms = apply->stamp->at_ms == 0 ? 1 : apply->stamp->at_ms;
-    row_put(apply->txn, TABLE_JOIN_TOKEN, revoke->token_id, &join_token_row_codec, &token);
+    row_put(apply->txn, TABLE_JOIN_TOKEN, revoke->token_id, &join_token_view_codec, &token);
     return REFUSAL_NONE;
 }

@@ -11,21 +11,6 @@
 #include "search/search_index.h"
 #include "store/refusal.h"
 
-/* zstd adds less than a hundredth to what it cannot compress. */
-#define FRAME_SIZE_MAX (BLOCK_SIZE_MAX + BLOCK_SIZE_MAX / 64)
-
-static const struct codec_field compressed_block_fields[] = {
-    CODEC_FIELD(struct compressed_block, 1, frame, CODEC_BYTES, FRAME_SIZE_MAX),
-};
-const struct codec compressed_block_codec =
-    CODEC(struct compressed_block, "compressed_block", compressed_block_fields);
-
-static const struct codec_field records_compress_fields[] = {
-    CODEC_NESTED(struct records_compress, 1, blocks, CODEC_LIST, STORE_COMPRESS_BLOCKS_MAX,
-                 &compressed_block_codec),
-};
-COMMAND_CODEC(records_compress);
-
 /* The decoded block, for the caller to free, if it has replaced its records. Otherwise NULL. */
 static struct record_block *take_block(struct txn *txn, struct slice frame, uint64_t last)
 {

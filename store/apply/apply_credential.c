@@ -11,23 +11,13 @@
 
 static bool find_credential(struct apply *apply, struct slice name, struct credential_view *out)
 {
-    return row_get(apply->txn, TABLE_CREDENTIAL, name, &credential_row_codec, out);
+    return row_get(apply->txn, TABLE_CREDENTIAL, name, &credential_view_codec, out);
 }
 
 static void put_credential(struct apply *apply, const struct credential_view *credential)
 {
-    row_put(apply->txn, TABLE_CREDENTIAL, credential->name, &credential_row_codec, credential);
+    row_put(apply->txn, TABLE_CREDENTIAL, credential->name, &credential_view_codec, credential);
 }
-
-static const struct codec_field credential_put_fields[] = {
-    CODEC_FIELD(struct credential_put, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct credential_put, 2, client_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_FIELD(struct credential_put, 3, sealed_password, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct credential_put, 4, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
-    CODEC_FIELD(struct credential_put, 5, generation, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct credential_put, 6, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(credential_put);
 
 enum refusal precondition_credential_put(struct apply *apply, const struct credential_put *put)
 {
@@ -49,7 +39,7 @@ enum refusal apply_credential_put(struct apply *apply, const struct credential_p
 {
     struct credential_view old = {0};
     bool known = find_credential(apply, put->name, &old);
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);
+    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
     if (!known && all.count >= STORE_CREDENTIALS_MAX) {
         return REFUSAL_CREDENTIALS_FULL;
     }
@@ -66,17 +56,6 @@ enum refusal apply_credential_put(struct apply *apply, const struct credential_p
     put_credential(apply, &credential);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field credential_verified_fields[] = {
-    CODEC_FIELD(struct credential_verified, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct credential_verified, 2, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct credential_verified, 3, valid, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct credential_verified, 4, scopes, CODEC_TEXT, STORE_SCOPES_SIZE_MAX),
-    CODEC_OPTIONAL(struct credential_verified, 5, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct credential_verified, 6, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODED_FIELD(struct credential_verified, 7, error_coded),
-};
-COMMAND_CODEC(credential_verified);
 
 enum refusal precondition_credential_verified(struct apply *apply,
                                               const struct credential_verified *verified)
@@ -111,12 +90,6 @@ enum refusal apply_credential_verified(struct apply *apply,
     return REFUSAL_NONE;
 }
 
-static const struct codec_field credential_select_fields[] = {
-    CODEC_FIELD(struct credential_select, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    COMMAND_AUDIT_SEEN(struct credential_select, 2),
-};
-COMMAND_CODEC(credential_select);
-
 enum refusal precondition_credential_select(struct apply *apply,
                                             const struct credential_select *select)
 {
@@ -131,7 +104,7 @@ enum refusal apply_credential_select(struct apply *apply, const struct credentia
     if (!find_credential(apply, select->name, &chosen)) {
         return REFUSAL_CREDENTIAL_UNKNOWN;
     }
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);
+    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
     struct credential_view *credential = all.items;
     for (size_t i = 0; i < all.count; i++) {
         bool selected = slice_equal(credential[i].name, select->name);
@@ -144,18 +117,13 @@ enum refusal apply_credential_select(struct apply *apply, const struct credentia
     return REFUSAL_NONE;
 }
 
-static const struct codec_field credential_remove_fields[] = {
-    CODEC_FIELD(struct credential_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(credential_remove);
-
 enum refusal apply_credential_remove(struct apply *apply, const struct credential_remove *remove)
 {
     struct credential_view credential;
     if (!find_credential(apply, remove->name, &credential)) {
         return REFUSAL_CREDENTIAL_UNKNOWN;
     }
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);
+    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
     if (credential.selected && all.count > 1) {
         return REFUSAL_CREDENTIAL_SELECTED;
     }
@@ -177,15 +145,6 @@ static enum refusal check_operator(const struct codec_list *all, const struct op
     }
     return !known && all->count >= STORE_OPERATORS_MAX ? REFUSAL_OPERATORS_FULL : REFUSAL_NONE;
 }
-
-static const struct codec_field operator_put_fields[] = {
-    CODEC_FIELD(struct operator_put, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct operator_put, 2, role, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_FIELD(struct operator_put, 3, fingerprint, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_OPTIONAL(struct operator_put, 4, not_after_ms, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct operator_put, 5, is_new, CODEC_BOOL, 1, PRECONDITION_LEVEL),
-};
-COMMAND_CODEC(operator_put);
 
 static bool is_role(struct apply *apply, uint64_t role)
 {
@@ -214,14 +173,14 @@ enum refusal apply_operator_put(struct apply *apply, const struct operator_put *
         put->fingerprint.size != STORE_HASH_SIZE) {
         return REFUSAL_FIELD;
     }
-    struct codec_list all = rows_all(apply->txn, TABLE_OPERATOR, &operator_row_codec);
+    struct codec_list all = rows_all(apply->txn, TABLE_OPERATOR, &operator_view_codec);
     enum refusal refusal = check_operator(&all, put);
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
     /* A new certificate is no reason for another password; with another role it may be another person. */
     struct operator_view before = {0};
-    if (!row_get(apply->txn, TABLE_OPERATOR, put->name, &operator_row_codec, &before) ||
+    if (!row_get(apply->txn, TABLE_OPERATOR, put->name, &operator_view_codec, &before) ||
         before.role != put->role) {
         before.password = (struct slice){0};
     }
@@ -233,32 +192,21 @@ enum refusal apply_operator_put(struct apply *apply, const struct operator_put *
         .put_at_ms = apply->stamp->at_ms,
         .password = before.password,
     };
-    row_put(apply->txn, TABLE_OPERATOR, put->name, &operator_row_codec, &row);
+    row_put(apply->txn, TABLE_OPERATOR, put->name, &operator_view_codec, &row);
     tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 
-static const struct codec_field operator_remove_fields[] = {
-    CODEC_FIELD(struct operator_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(operator_remove);
-
 enum refusal apply_operator_remove(struct apply *apply, const struct operator_remove *remove)
 {
     struct operator_view row;
-    if (!row_get(apply->txn, TABLE_OPERATOR, remove->name, &operator_row_codec, &row)) {
+    if (!row_get(apply->txn, TABLE_OPERATOR, remove->name, &operator_view_codec, &row)) {
         return REFUSAL_OPERATOR_UNKNOWN;
     }
     txn_delete(apply->txn, TABLE_OPERATOR, remove->name);
     tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field operator_role_fields[] = {
-    CODEC_FIELD(struct operator_role, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct operator_role, 2, role, CODEC_U64, STORE_ENUM_MAX),
-};
-COMMAND_CODEC(operator_role);
 
 /* From this level on, the last administrator may be demoted, as well as removed: root on a node can add another. */
 #define NO_ADMIN_LEVEL 7
@@ -271,7 +219,7 @@ static bool must_keep_admin(struct txn *txn)
 
 static size_t count_admins(struct txn *txn)
 {
-    const struct codec_list all = rows_all(txn, TABLE_OPERATOR, &operator_row_codec);
+    const struct codec_list all = rows_all(txn, TABLE_OPERATOR, &operator_view_codec);
     const struct operator_view *users = all.items;
     size_t count = 0;
     for (size_t i = 0; i < all.count; i++) {
@@ -283,7 +231,7 @@ static size_t count_admins(struct txn *txn)
 enum refusal apply_operator_role(struct apply *apply, const struct operator_role *change)
 {
     struct operator_view row;
-    if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row)) {
+    if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_view_codec, &row)) {
         return REFUSAL_OPERATOR_UNKNOWN;
     }
     if (!is_role(apply, change->role) || change->role == ROLE_FEED || row.role == ROLE_FEED) {
@@ -294,21 +242,15 @@ enum refusal apply_operator_role(struct apply *apply, const struct operator_role
         return REFUSAL_LAST_ADMIN;
     }
     row.role = change->role;
-    row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row);
+    row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_view_codec, &row);
     tokens_revoke_orphaned(apply);
     return REFUSAL_NONE;
 }
 
-static const struct codec_field operator_password_fields[] = {
-    CODEC_FIELD(struct operator_password, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct operator_password, 2, hash, CODEC_BYTES, STORE_PASSWORD_HASH_SIZE_MAX),
-};
-COMMAND_CODEC(operator_password);
-
 enum refusal apply_operator_password(struct apply *apply, const struct operator_password *change)
 {
     struct operator_view row;
-    if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row)) {
+    if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_view_codec, &row)) {
         return REFUSAL_OPERATOR_UNKNOWN;
     }
     /* A feed cannot sign in. */
@@ -316,6 +258,6 @@ enum refusal apply_operator_password(struct apply *apply, const struct operator_
         return REFUSAL_FIELD;
     }
     row.password = change->hash;
-    row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row);
+    row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_view_codec, &row);
     return REFUSAL_NONE;
 }

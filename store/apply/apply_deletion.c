@@ -17,31 +17,6 @@
 #include "rows/undone_row.h"
 #include "store/command.h"
 
-#define NUMBER(tag, member)                                                                        \
-    CODEC_OPTIONAL(struct records_delete, tag, member, CODEC_U64, UINT64_MAX)
-
-static const struct codec_field deleted_record_fields[] = {
-    CODEC_FIELD(struct deleted_record, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-static const struct codec deleted_record_codec =
-    CODEC(struct deleted_record, "deleted_record", deleted_record_fields);
-
-static const struct codec_field records_delete_fields[] = {
-    CODEC_OPTIONAL(struct records_delete, 1, reason, CODEC_U64, DELETION_REASON_COUNT - 1),
-    CODEC_OPTIONAL(struct records_delete, 2, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1),
-    CODEC_NESTED_OPTIONAL(struct records_delete, 3, records, CODEC_LIST, DELETION_RECORDS_MAX_COUNT,
-                          &deleted_record_codec),
-    CODEC_NESTED_OPTIONAL(struct records_delete, 4, blocks, CODEC_LIST, DELETION_BLOCKS_MAX,
-                          &compressed_block_codec),
-    NUMBER(5, message_count),
-    NUMBER(6, oldest_ms),
-    NUMBER(7, newest_ms),
-    NUMBER(8, seen),
-    NUMBER(9, archive_generation),
-    CODEC_OPTIONAL(struct records_delete, 10, is_confirmed, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(records_delete);
-
 /* ---- Checking ---- */
 
 static bool is_sound(const struct records_delete *command)
@@ -281,15 +256,6 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
 }
 
 /* ---- Undoing an import ---- */
-
-static const struct codec_field records_undo_fields[] = {
-    CODEC_NESTED(struct records_undo, 1, deletion, CODEC_MESSAGE, 0, &records_delete_codec),
-    CODEC_OPTIONAL(struct records_undo, 2, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-    CODEC_OPTIONAL(struct records_undo, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct records_undo, 4, is_first, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct records_undo, 5, is_last, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(records_undo);
 
 static struct records_delete deletion_of(const struct records_undo *undo)
 {

@@ -10,11 +10,6 @@
 #include "rows/rows.h"
 #include "store/command.h"
 
-static const struct codec_field deregistration_begin_fields[] = {
-    CODEC_FIELD(struct deregistration_begin, 1, epoch, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(deregistration_begin);
-
 enum refusal precondition_deregistration_begin(struct apply *apply,
                                                const struct deregistration_begin *begin)
 {
@@ -54,12 +49,6 @@ enum refusal apply_deregistration_begin(struct apply *apply,
     return REFUSAL_NONE;
 }
 
-static const struct codec_field deregistration_complete_fields[] = {
-    CODEC_FIELD(struct deregistration_complete, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct deregistration_complete, 2, forgotten, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(deregistration_complete);
-
 enum refusal apply_deregistration_complete(struct apply *apply,
                                            const struct deregistration_complete *complete)
 {
@@ -75,11 +64,6 @@ enum refusal apply_deregistration_complete(struct apply *apply,
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field registration_forget_fields[] = {
-    CODEC_FIELD(struct registration_forget, 1, epoch, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(registration_forget);
 
 enum refusal apply_registration_forget(struct apply *apply,
                                        const struct registration_forget *forget)

@@ -8,12 +8,6 @@
 #include "rows/directory_row.h"
 #include "store/command.h"
 
-static const struct codec_field directory_enable_fields[] = {
-    CODEC_NESTED(struct directory_enable, 1, place, CODEC_MESSAGE, 0, &directory_place_codec),
-    CODEC_FIELD(struct directory_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(directory_enable);
-
 enum refusal precondition_directory_enable(struct apply *apply,
                                            const struct directory_enable *enable)
 {
@@ -41,11 +35,6 @@ enum refusal apply_directory_enable(struct apply *apply, const struct directory_
     directory_row_put(apply->txn, &(struct directory_view){*place, old.generation + 1});
     return REFUSAL_NONE;
 }
-
-static const struct codec_field directory_disable_fields[] = {
-    CODEC_FIELD(struct directory_disable, 1, generation, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(directory_disable);
 
 enum refusal precondition_directory_disable(struct apply *apply,
                                             const struct directory_disable *disable)

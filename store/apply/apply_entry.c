@@ -50,14 +50,6 @@ static void replace_key(struct txn *txn, struct entries_view *view, const struct
     }
 }
 
-static const struct codec_field entry_put_fields[] = {
-    CODEC_NESTED(struct entry_put, 1, access, CODEC_MESSAGE, 0, &entry_access_codec),
-    CODEC_NESTED(struct entry_put, 2, key, CODEC_MESSAGE, 0, &entry_key_codec),
-    CODEC_FIELD(struct entry_put, 3, key_epoch, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct entry_put, 4, generation, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(entry_put);
-
 enum refusal precondition_entry_put(struct apply *apply, const struct entry_put *put)
 {
     struct entries_view view;
@@ -106,11 +98,6 @@ enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
     return REFUSAL_NONE;
 }
 
-static const struct codec_field entry_remove_fields[] = {
-    CODEC_FIELD(struct entry_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(entry_remove);
-
 enum refusal apply_entry_remove(struct apply *apply, const struct entry_remove *remove)
 {
     struct entries_view view;
@@ -145,13 +132,6 @@ static void take_clear_look(struct appliance_entry *entry, const struct entry_lo
     }
 }
 
-static const struct codec_field entry_see_fields[] = {
-    CODEC_FIELD(struct entry_see, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct entry_see, 2, generation, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct entry_see, 3, look, CODEC_MESSAGE, 0, &entry_look_codec),
-};
-COMMAND_CODEC(entry_see);
-
 enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
 {
     struct entries_view view;
@@ -178,13 +158,6 @@ enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
     return REFUSAL_NONE;
 }
 
-static const struct codec_field entry_note_fields[] = {
-    CODEC_FIELD(struct entry_note, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct entry_note, 2, generation, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct entry_note, 3, reply, CODEC_MESSAGE, 0, &entry_reply_codec),
-};
-COMMAND_CODEC(entry_note);
-
 enum refusal apply_entry_note(struct apply *apply, const struct entry_note *note)
 {
     struct entries_view view;
@@ -197,21 +170,6 @@ enum refusal apply_entry_note(struct apply *apply, const struct entry_note *note
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field entry_setup_fields[] = {
-    CODEC_OPTIONAL(struct entry_setup, 1, is_serial_seen, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct entry_setup, 2, filter_fault, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct entry_setup, 3, filter_fault_coded),
-};
-static const struct codec entry_setup_codec =
-    CODEC(struct entry_setup, "entry_setup", entry_setup_fields);
-
-static const struct codec_field entry_review_fields[] = {
-    CODEC_FIELD(struct entry_review, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct entry_review, 2, generation, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct entry_review, 3, setup, CODEC_MESSAGE, 0, &entry_setup_codec),
-};
-COMMAND_CODEC(entry_review);
 
 enum refusal apply_entry_review(struct apply *apply, const struct entry_review *review)
 {
@@ -227,13 +185,6 @@ enum refusal apply_entry_review(struct apply *apply, const struct entry_review *
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field entry_accept_fields[] = {
-    CODEC_FIELD(struct entry_accept, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct entry_accept, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    COMMAND_AUDIT_SEEN(struct entry_accept, 3),
-};
-COMMAND_CODEC(entry_accept);
 
 enum refusal precondition_entry_accept(struct apply *apply, const struct entry_accept *accept)
 {

@@ -32,25 +32,6 @@ static bool rejects_are_sound(const struct export_advance *advance)
     return true;
 }
 
-static const struct codec_field export_reject_fields[] = {
-    CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct export_reject, 3, reason_coded),
-    CODEC_SINCE(struct export_reject, 4, is_discarded, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
-};
-static const struct codec export_reject_codec =
-    CODEC(struct export_reject, "export_reject", export_reject_fields);
-
-static const struct codec_field export_advance_fields[] = {
-    CODEC_FIELD(struct export_advance, 1, from, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
-                          &export_reject_codec),
-    CODEC_OPTIONAL(struct export_advance, 4, only_threats, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct export_advance, 5, not_selected, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(export_advance);
-
 /* Spans, instead of a flag in each record, spare writing nearly all records a second time. */
 static void note_selection(struct txn *txn, const struct export_advance *advance,
                            uint64_t not_selected)
@@ -152,12 +133,6 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     return REFUSAL_NONE;
 }
 
-static const struct codec_field export_pause_fields[] = {
-    CODEC_OPTIONAL(struct export_pause, 1, paused, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct export_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-COMMAND_CODEC(export_pause);
-
 enum refusal apply_export_pause(struct apply *apply, const struct export_pause *pause)
 {
     struct export_row row;
@@ -167,12 +142,6 @@ enum refusal apply_export_pause(struct apply *apply, const struct export_pause *
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field export_consent_fields[] = {
-    CODEC_FIELD(struct export_consent, 1, consent, CODEC_U64, CONSENT_REFUSED),
-    CODEC_SINCE(struct export_consent, 2, keeps_selection, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
-};
-COMMAND_CODEC(export_consent);
 
 enum refusal apply_export_consent(struct apply *apply, const struct export_consent *consent)
 {
@@ -188,11 +157,6 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     return REFUSAL_NONE;
 }
 
-static const struct codec_field export_select_fields[] = {
-    CODEC_OPTIONAL(struct export_select, 1, only_threats, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(export_select);
-
 enum refusal apply_export_select(struct apply *apply, const struct export_select *select)
 {
     struct export_row row;
@@ -203,12 +167,6 @@ enum refusal apply_export_select(struct apply *apply, const struct export_select
     return REFUSAL_NONE;
 }
 
-static const struct codec_field export_omit_fields[] = {
-    CODEC_FIELD(struct export_omit, 1, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
-    CODEC_SINCE(struct export_omit, 2, adds, CODEC_BOOL, 1, EXPORT_KEEPING_LEVEL),
-};
-COMMAND_CODEC(export_omit);
-
 enum refusal apply_export_omit(struct apply *apply, const struct export_omit *omit)
 {
     struct export_row row;
@@ -217,13 +175,6 @@ enum refusal apply_export_omit(struct apply *apply, const struct export_omit *om
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field cloud_pause_fields[] = {
-    CODEC_OPTIONAL(struct cloud_pause, 1, until_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct cloud_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct cloud_pause, 3, reason_coded),
-};
-COMMAND_CODEC(cloud_pause);
 
 enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pause)
 {
@@ -235,12 +186,6 @@ enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pa
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field cloud_calls_fields[] = {
-    CODEC_FIELD(struct cloud_calls, 1, count, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct cloud_calls, 2, limit, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(cloud_calls);
 
 /* What is older than an hour is forgotten; so the row stays small. */
 enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *calls)
@@ -295,11 +240,6 @@ static void unset_limits(struct txn *txn)
         deletion_row_put(txn, &row);
     }
 }
-
-static const struct codec_field pending_discard_fields[] = {
-    CODEC_FIELD(struct pending_discard, 1, up_to, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(pending_discard);
 
 /* A bundle in flight no longer begins at the mark afterwards, so its export_advance is refused. */
 enum refusal apply_pending_discard(struct apply *apply, const struct pending_discard *discard)
@@ -392,11 +332,6 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, const struct
            (sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0);
 }
 
-static const struct codec_field dead_letter_retry_fields[] = {
-    CODEC_FIELD(struct dead_letter_retry, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(dead_letter_retry);
-
 enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_letter_retry *retry)
 {
     struct txn *txn = apply->txn;
@@ -425,11 +360,6 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     inventory_follow(txn, sequence);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field dead_letter_discard_fields[] = {
-    CODEC_FIELD(struct dead_letter_discard, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(dead_letter_discard);
 
 enum refusal apply_dead_letter_discard(struct apply *apply,
                                        const struct dead_letter_discard *discard)

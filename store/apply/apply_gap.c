@@ -478,24 +478,6 @@ static void add_mids(struct ledger *ledger, const struct gaps_note *note,
 
 /* ---- The commands ---- */
 
-static const struct codec_field gaps_note_fields[] = {
-    CODEC_NESTED(struct gaps_note, 1, reader, CODEC_MESSAGE, 0, &log_reader_codec),
-    CODEC_OPTIONAL(struct gaps_note, 2, is_web, CODEC_BOOL, 1),
-    CODEC_NESTED_OPTIONAL(struct gaps_note, 3, gaps, CODEC_LIST, STORE_NOTED_SPANS_MAX,
-                          &log_span_codec),
-    CODEC_NESTED_OPTIONAL(struct gaps_note, 4, covers, CODEC_LIST, STORE_NOTED_SPANS_MAX,
-                          &log_span_codec),
-    {.tag = 5,
-     .level = 8,
-     .kind = CODEC_LIST,
-     .optional = true,
-     .offset = offsetof(struct gaps_note, mids),
-     .limit = STORE_NOTED_SPANS_MAX,
-     .of = &log_span_codec,
-     .name = "mids"},
-};
-COMMAND_CODEC(gaps_note);
-
 enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
 {
     const struct log_span *gaps = note->gaps.items;
@@ -525,11 +507,6 @@ enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
     ledger_put(apply, &ledger);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field gap_accept_fields[] = {
-    CODEC_FIELD(struct gap_accept, 1, gap, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(gap_accept);
 
 /* False if no silence has this number. */
 static bool accept_silence(struct apply *apply, uint64_t id)

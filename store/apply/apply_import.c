@@ -11,22 +11,6 @@
 #include "rows/refused_row.h"
 #include "store/command.h"
 
-static const struct codec_field record_fields[] = {
-    CODEC_OPTIONAL(struct refused_record, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),
-    CODEC_FIELD(struct refused_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct refused_record, 3, id, CODEC_TEXT, STORE_RECORD_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct refused_record, 4, time_ms, CODEC_U64, UINT64_MAX),
-};
-static const struct codec record_codec =
-    CODEC(struct refused_record, "refused_record", record_fields);
-
-static const struct codec_field records_refuse_fields[] = {
-    CODEC_OPTIONAL(struct records_refuse, 1, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-    CODEC_OPTIONAL(struct records_refuse, 2, feed, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_NESTED(struct records_refuse, 3, records, CODEC_LIST, STORE_RECORDS_MAX, &record_codec),
-};
-COMMAND_CODEC(records_refuse);
-
 /* The line counts no records, so that the log still accounts for exactly those that were stored and are gone. */
 static void note_refused(struct apply *apply, const struct records_refuse *refusal, bool is_web)
 {

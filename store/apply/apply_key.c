@@ -63,14 +63,6 @@ static bool is_given_to(const struct codec_list *members, const struct codec_lis
     return members->count == holders->count;
 }
 
-static const struct codec_field key_rotate_fields[] = {
-    CODEC_FIELD(struct key_rotate, 1, epoch, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct key_rotate, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_OPTIONAL(struct key_rotate, 3, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_NESTED(struct key_rotate, 4, holders, CODEC_LIST, STORE_MEMBERS_MAX, &key_holder_codec),
-};
-COMMAND_CODEC(key_rotate);
-
 enum refusal precondition_key_rotate(struct apply *apply, const struct key_rotate *rotate)
 {
     struct cluster_view cluster = {0};
@@ -127,14 +119,6 @@ static bool is_present(struct apply *apply, uint64_t node_id)
     return member_row_get(apply->txn, node_id, &member) && member.standing != STANDING_REMOVED;
 }
 
-static const struct codec_field key_give_fields[] = {
-    CODEC_FIELD(struct key_give, 1, epoch, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct key_give, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct key_give, 3, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct key_give, 4, wrapped, CODEC_BYTES, STORE_WRAPPED_SIZE_MAX),
-};
-COMMAND_CODEC(key_give);
-
 enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
 {
     struct key_rotation_view rotation = {0};
@@ -164,13 +148,6 @@ enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
     key_rotation_row_put(apply->txn, &rotation);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field key_hold_fields[] = {
-    CODEC_FIELD(struct key_hold, 1, epoch, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct key_hold, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct key_hold, 3, node_id, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(key_hold);
 
 enum refusal apply_key_hold(struct apply *apply, const struct key_hold *hold)
 {
@@ -213,19 +190,6 @@ static bool are_sealed_by(const struct codec_list *values, uint64_t epoch)
     }
     return true;
 }
-
-static const struct codec_field resealed_fields[] = {
-    CODEC_FIELD(struct resealed, 1, sealed, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-};
-static const struct codec resealed_codec = CODEC(struct resealed, "resealed", resealed_fields);
-
-static const struct codec_field key_reseal_fields[] = {
-    CODEC_FIELD(struct key_reseal, 1, epoch, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct key_reseal, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct key_reseal, 3, before, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_NESTED(struct key_reseal, 4, values, CODEC_LIST, STORE_SEALED_MAX, &resealed_codec),
-};
-COMMAND_CODEC(key_reseal);
 
 enum refusal precondition_key_reseal(struct apply *apply, const struct key_reseal *reseal)
 {
@@ -295,12 +259,12 @@ void key_was_exposed(struct apply *apply, const struct member *member)
     tenant_expose(apply, member->name);
     cluster.key_due = member->name;
     cluster_row_put(apply->txn, &cluster);
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);
+    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
     struct credential_view *credentials = all.items;
     for (size_t i = 0; i < all.count; i++) {
         credentials[i].exposed_to = member->name;
         credentials[i].exposed_at_ms = apply->stamp->at_ms;
-        row_put(apply->txn, TABLE_CREDENTIAL, credentials[i].name, &credential_row_codec,
+        row_put(apply->txn, TABLE_CREDENTIAL, credentials[i].name, &credential_view_codec,
                 &credentials[i]);
     }
 }

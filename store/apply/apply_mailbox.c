@@ -17,12 +17,6 @@
 #include "rows/report_count_row.h"
 #include "store/command.h"
 
-static const struct codec_field mailbox_enable_fields[] = {
-    CODEC_NESTED(struct mailbox_enable, 1, place, CODEC_MESSAGE, 0, &mailbox_place_codec),
-    CODEC_FIELD(struct mailbox_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(mailbox_enable);
-
 enum refusal apply_mailbox_enable(struct apply *apply, const struct mailbox_enable *enable)
 {
     struct mailbox_view row;
@@ -32,11 +26,6 @@ enum refusal apply_mailbox_enable(struct apply *apply, const struct mailbox_enab
     mailbox_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field mailbox_disable_fields[] = {
-    CODEC_FIELD(struct mailbox_disable, 1, generation, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(mailbox_disable);
 
 enum refusal precondition_mailbox_disable(struct apply *apply,
                                           const struct mailbox_disable *disable)
@@ -230,23 +219,6 @@ static bool count_report(struct apply *apply, struct mailbox_view *row,
     return true;
 }
 
-static const struct codec_field mailbox_take_fields[] = {
-    CODEC_OPTIONAL(struct mailbox_take, 1, digest, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_OPTIONAL(struct mailbox_take, 2, reporter, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_take, 3, alert, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct mailbox_take, 4, finding, CODEC_MESSAGE, 0, &alert_finding_codec),
-    CODEC_NESTED_OPTIONAL(struct mailbox_take, 5, facts, CODEC_MESSAGE, 0, &report_facts_codec),
-    CODEC_OPTIONAL(struct mailbox_take, 6, mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_take, 7, opens, CODEC_BOOL, 1),
-    CODEC_SINCE(struct mailbox_take, 8, is_unconfirmed, CODEC_BOOL, 1, 7),
-    CODEC_SINCE(struct mailbox_take, 9, claimed_mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX, 7),
-    CODEC_SINCE(struct mailbox_take, 10, displaces, CODEC_U64, UINT64_MAX, 7),
-    COMMAND_AUDIT_SEEN(struct mailbox_take, 11),
-    CODEC_SINCE(struct mailbox_take, 12, comment, CODEC_TEXT, STORE_ALERT_COMMENT_SIZE_MAX, 8),
-    CODEC_SINCE(struct mailbox_take, 13, comment_by, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX, 8),
-};
-COMMAND_CODEC(mailbox_take);
-
 /* A report opens an alert only if no case has its campaign, and may replace the mails that alert_accept has set. */
 enum refusal precondition_mailbox_take(struct apply *apply, const struct mailbox_take *take)
 {
@@ -280,11 +252,6 @@ enum refusal apply_mailbox_take(struct apply *apply, const struct mailbox_take *
     mailbox_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field alert_accept_fields[] = {
-    CODEC_FIELD(struct alert_accept, 1, alert, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(alert_accept);
 
 enum refusal apply_alert_accept(struct apply *apply, const struct alert_accept *accept)
 {

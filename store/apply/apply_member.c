@@ -139,17 +139,6 @@ static void forget_first_removed(struct apply *apply, const struct codec_list *m
     }
 }
 
-static const struct codec_field member_admit_fields[] = {
-    CODEC_FIELD(struct member_admit, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_NESTED(struct member_admit, 2, member, CODEC_MESSAGE, 0, &member_codec),
-    CODEC_FIELD(struct member_admit, 3, registration_state, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct member_admit, 4, statement, CODEC_BYTES, STORE_PEM_SIZE_MAX),
-    CODEC_FIELD(struct member_admit, 5, cloud_check, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct member_admit, 6, unchecked, CODEC_BOOL, 1),
-    LEFTOVERS_FIELD(struct member_admit, 7),
-};
-COMMAND_CODEC(member_admit);
-
 enum refusal apply_member_admit(struct apply *apply, const struct member_admit *admit)
 {
     struct join_token_view token;
@@ -168,7 +157,7 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
         is_too_old_for_pause(apply, admit->member.level)) {
         return REFUSAL_OLD_VERSION;
     }
-    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, admit->token_id, &join_token_row_codec, &token)) {
+    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, admit->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_TOKEN_UNKNOWN;
     }
     refusal = check_token(apply, &token, admit->member.name);
@@ -187,7 +176,7 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     }
     token.used_at_ms = now_ms(apply);
     token.used_by = admit->member.node_id;
-    row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_row_codec, &token);
+    row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_view_codec, &token);
     struct member member = admit->member;
     member.standing = STANDING_JOINING;
     member.since_ms = apply->stamp->at_ms;
@@ -200,22 +189,16 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     return REFUSAL_NONE;
 }
 
-static const struct codec_field join_refuse_fields[] = {
-    CODEC_FIELD(struct join_refuse, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct join_refuse, 2, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(join_refuse);
-
 enum refusal apply_join_refuse(struct apply *apply, const struct join_refuse *refuse)
 {
     struct join_token_view token;
-    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_row_codec, &token)) {
+    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_TOKEN_UNKNOWN;
     }
     apply->is_repetition = token.refusal_count >= STORE_JOIN_REFUSALS_MAX;
     if (!apply->is_repetition) {
         token.refusal_count++;
-        row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_row_codec, &token);
+        row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_view_codec, &token);
     }
     return REFUSAL_NONE;
 }
@@ -276,17 +259,6 @@ static void take_if_given(struct slice *kept, struct slice given)
     }
 }
 
-static const struct codec_field member_set_fields[] = {
-    CODEC_FIELD(struct member_set, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct member_set, 2, standing, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct member_set, 3, version, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct member_set, 4, peer_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct member_set, 5, rpc_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct member_set, 6, level, CODEC_U64, STORE_LEVEL_MAX),
-    CODEC_OPTIONAL(struct member_set, 7, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-};
-COMMAND_CODEC(member_set);
-
 enum refusal apply_member_set(struct apply *apply, const struct member_set *set)
 {
     struct member member;
@@ -312,13 +284,6 @@ enum refusal apply_member_set(struct apply *apply, const struct member_set *set)
     member_row_put(apply->txn, &member);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field member_remove_fields[] = {
-    CODEC_FIELD(struct member_remove, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct member_remove, 2, force, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct member_remove, 3, rollback, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(member_remove);
 
 enum refusal apply_member_remove(struct apply *apply, const struct member_remove *remove)
 {
@@ -405,14 +370,6 @@ static bool is_taken(const struct member *member, const struct member_quarantine
     }
     return true;
 }
-
-static const struct codec_field member_quarantine_fields[] = {
-    CODEC_FIELD(struct member_quarantine, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct member_quarantine, 2, step, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_FIELD(struct member_quarantine, 3, life, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct member_quarantine, 4, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-COMMAND_CODEC(member_quarantine);
 
 enum refusal precondition_member_quarantine(struct apply *apply,
                                             const struct member_quarantine *quarantine)

@@ -11,14 +11,6 @@
 #include "rows/command_fields.h"
 #include "rows/move_row.h"
 
-static const struct codec_field moves_ask_fields[] = {
-    CODEC_OPTIONAL(struct moves_ask, 1, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct moves_ask, 2, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),
-    CODEC_FIELD(struct moves_ask, 3, tenant_id, CODEC_TEXT, STORE_MOVE_TEXT_SIZE_MAX),
-    CODEC_NESTED(struct moves_ask, 4, copies, CODEC_LIST, STORE_MOVES_STEP_MAX, &move_copy_codec),
-};
-COMMAND_CODEC(moves_ask);
-
 static bool add_move(struct apply *apply, const struct moves_ask *ask, const struct move_copy *copy)
 {
     uint8_t buffer[STORE_MOVE_KEY_SIZE];
@@ -56,19 +48,6 @@ enum refusal apply_moves_ask(struct apply *apply, const struct moves_ask *ask)
     }
     return REFUSAL_NONE;
 }
-
-static const struct codec_field settle_fields[] = {
-    CODEC_FIELD(struct move_settle, 1, key, CODEC_BYTES, STORE_MOVE_KEY_SIZE),
-    CODEC_FIELD(struct move_settle, 2, revision, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct move_settle, 3, is_recorded, CODEC_BOOL, 1),
-    CODEC_NESTED_OPTIONAL(struct move_settle, 4, progress, CODEC_MESSAGE, 0, &move_progress_codec),
-};
-static const struct codec settle_codec = CODEC(struct move_settle, "move_settle", settle_fields);
-
-static const struct codec_field moves_settle_fields[] = {
-    CODEC_NESTED(struct moves_settle, 1, items, CODEC_LIST, STORE_MOVES_STEP_MAX, &settle_codec),
-};
-COMMAND_CODEC(moves_settle);
 
 /* A case gets one line when the last of its moves has a result. */
 static void audit_results(struct apply *apply, uint64_t casebook)
@@ -111,11 +90,6 @@ enum refusal apply_moves_settle(struct apply *apply, const struct moves_settle *
     return REFUSAL_NONE;
 }
 
-static const struct codec_field moves_undo_fields[] = {
-    CODEC_FIELD(struct moves_undo, 1, casebook, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(moves_undo);
-
 static void undo_move(struct apply *apply, const struct move_view *before)
 {
     struct move_view row = *before;
@@ -137,7 +111,7 @@ enum refusal apply_moves_undo(struct apply *apply, const struct moves_undo *undo
     const struct move_counts counts = move_row_counts(apply->txn, undo->casebook);
     for (uint64_t state = MOVE_NONE; state < MOVE_STATE_COUNT; state++) {
         const uint64_t count = move_state_row(state)->can_undo ? counts.by_state[state] : 0;
-        const union move_views rows = move_row_list(
+        const union list_of_move_view rows = move_row_list(
             apply->txn, (struct move_query){
                             MOVES_OF_CASE, undo->casebook, state,
                             .count_max = number_min(count, STORE_MOVES_STEP_MAX - apply->value)});

@@ -71,11 +71,6 @@ uint64_t outbox_space(struct apply *apply)
     return pending < limit ? limit - pending : 0;
 }
 
-static const struct codec_field outbox_limit_fields[] = {
-    CODEC_FIELD(struct outbox_limit, 1, limit, CODEC_U64, OUTBOX_UNLIMITED),
-};
-COMMAND_CODEC(outbox_limit);
-
 enum refusal apply_outbox_limit(struct apply *apply, const struct outbox_limit *limit)
 {
     struct export_row row;

@@ -9,11 +9,6 @@
 
 #define OWN_DOMAINS_KEY "own_domains"
 
-static const struct codec_field own_domains_set_fields[] = {
-    CODEC_OPTIONAL(struct own_domains_set, 1, domains, CODEC_TEXT, STORE_OWN_DOMAINS_SIZE_MAX),
-};
-COMMAND_CODEC(own_domains_set);
-
 enum refusal apply_own_domains_set(struct apply *apply, const struct own_domains_set *set)
 {
     row_put(apply->txn, TABLE_META, slice_of(OWN_DOMAINS_KEY), &own_domains_set_codec, set);

@@ -177,12 +177,6 @@ enum refusal apply_records_trim(struct apply *apply, const struct records_trim *
     return REFUSAL_NONE;
 }
 
-static const struct codec_field pending_trim_fields[] = {
-    CODEC_FIELD(struct pending_trim, 1, sequence, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct pending_trim, 2, for_space, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(pending_trim);
-
 /* A bundle in flight no longer begins at the mark afterwards, so its export_advance is refused. */
 enum refusal apply_pending_trim(struct apply *apply, const struct pending_trim *trim)
 {

@@ -36,12 +36,12 @@ static void remove_others(struct apply *apply, uint64_t node_id)
 
 static void revoke_tokens(struct apply *apply)
 {
-    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_row_codec);
+    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
     struct join_token_view *token = tokens.items;
     for (size_t i = 0; i < tokens.count; i++) {
         if (token[i].used_at_ms == 0 && token[i].revoked_at_ms == 0) {
             token[i].revoked_at_ms = now_ms(apply);
-            row_put(apply->txn, TABLE_JOIN_TOKEN, token[i].token_id, &join_token_row_codec,
+            row_put(apply->txn, TABLE_JOIN_TOKEN, token[i].token_id, &join_token_view_codec,
                     &token[i]);
         }
     }
@@ -74,16 +74,6 @@ static void void_confirmations(struct apply *apply)
                          &(struct deletion_view){.limits = row.limits, .last_line = row.last_line});
     }
 }
-
-static const struct codec_field cluster_recover_fields[] = {
-    CODEC_FIELD(struct cluster_recover, 1, lineage, CODEC_U64, UINT32_MAX),
-    CODEC_NESTED(struct cluster_recover, 2, member, CODEC_MESSAGE, 0, &member_codec),
-    CODEC_FIELD(struct cluster_recover, 3, source, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_FIELD(struct cluster_recover, 4, from_index, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct cluster_recover, 5, from_taken_ms, CODEC_U64, UINT64_MAX),
-    LEFTOVERS_FIELD(struct cluster_recover, 6),
-};
-COMMAND_CODEC(cluster_recover);
 
 enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_recover *recover)
 {
@@ -123,11 +113,6 @@ enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_rec
     return REFUSAL_NONE;
 }
 
-static const struct codec_field cluster_resume_fields[] = {
-    CODEC_OPTIONAL(struct cluster_resume, 1, reserved, CODEC_U64, 0),
-};
-COMMAND_CODEC(cluster_resume);
-
 enum refusal apply_cluster_resume(struct apply *apply, const struct cluster_resume *resume)
 {
     struct cluster_view cluster = {0};
@@ -137,11 +122,6 @@ enum refusal apply_cluster_resume(struct apply *apply, const struct cluster_resu
     cluster_row_put(apply->txn, &cluster);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field recovery_key_take_fields[] = {
-    CODEC_FIELD(struct recovery_key_take, 1, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(recovery_key_take);
 
 enum refusal apply_recovery_key_take(struct apply *apply, const struct recovery_key_take *take)
 {

@@ -142,23 +142,11 @@ static enum refusal enable(struct apply *apply, const struct registration_choose
     return REFUSAL_NONE;
 }
 
-static const struct codec_field registration_enable_fields[] = {
-    CODEC_FIELD(struct registration_enable, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
-};
-COMMAND_CODEC(registration_enable);
-
 enum refusal apply_registration_enable(struct apply *apply,
                                        const struct registration_enable *enabled)
 {
     return enable(apply, &(struct registration_choose){.region = enabled->region});
 }
-
-static const struct codec_field registration_choose_fields[] = {
-    CODEC_FIELD(struct registration_choose, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
-    CODEC_FIELD(struct registration_choose, 2, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_choose, 3, url, CODEC_TEXT, STORE_URL_SIZE_MAX),
-};
-COMMAND_CODEC(registration_choose);
 
 enum refusal apply_registration_choose(struct apply *apply,
                                        const struct registration_choose *chosen)
@@ -169,11 +157,6 @@ enum refusal apply_registration_choose(struct apply *apply,
     }
     return method->is_module == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
 }
-
-static const struct codec_field registration_disable_fields[] = {
-    CODEC_OPTIONAL(struct registration_disable, 1, reserved, CODEC_U64, 0),
-};
-COMMAND_CODEC(registration_disable);
 
 enum refusal apply_registration_disable(struct apply *apply,
                                         const struct registration_disable *disable)
@@ -260,18 +243,6 @@ static enum refusal check_begin(struct apply *apply, const struct registration_v
     return check_appliances(apply);
 }
 
-static const struct codec_field registration_begin_fields[] = {
-    CODEC_FIELD(struct registration_begin, 1, mode, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct registration_begin, 2, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_begin, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct registration_begin, 4, sealed_token, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct registration_begin, 5, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct registration_begin, 6, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_FIELD(struct registration_begin, 7, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_begin, 8, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(registration_begin);
-
 enum refusal precondition_registration_begin(struct apply *apply,
                                              const struct registration_begin *begin)
 {
@@ -300,17 +271,6 @@ enum refusal apply_registration_begin(struct apply *apply, const struct registra
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field registration_record_fields[] = {
-    CODEC_FIELD(struct registration_record, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct registration_record, 3, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct registration_record, 4, name, CODEC_TEXT, STORE_NAME_SIZE_MAX,
-                REGISTRATION_APPLIANCE_LEVEL),
-    CODEC_SINCE(struct registration_record, 5, corrects, CODEC_BOOL, 1,
-                REGISTRATION_APPLIANCE_LEVEL),
-};
-COMMAND_CODEC(registration_record);
 
 /* As `serial = auto` makes it. Any other may be that of an appliance. */
 static bool is_generated(struct slice serial)
@@ -370,17 +330,6 @@ enum refusal apply_registration_record(struct apply *apply,
     return REFUSAL_NONE;
 }
 
-static const struct codec_field registration_note_fields[] = {
-    CODEC_FIELD(struct registration_note, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_note, 2, registration_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_note, 3, attempt, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_note, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_note, 5, next_try_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_note, 6, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODED_FIELD(struct registration_note, 7, error_coded),
-};
-COMMAND_CODEC(registration_note);
-
 enum refusal apply_registration_note(struct apply *apply, const struct registration_note *note)
 {
     struct registration_view registration;
@@ -423,14 +372,6 @@ static enum refusal renew(struct apply *apply, struct registration_view *registr
     return REFUSAL_NONE;
 }
 
-static const struct codec_field registration_renew_fields[] = {
-    CODEC_FIELD(struct registration_renew, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_renew, 2, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct registration_renew, 3, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_FIELD(struct registration_renew, 4, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(registration_renew);
-
 enum refusal apply_registration_renew(struct apply *apply, const struct registration_renew *renewal)
 {
     struct registration_view registration;
@@ -453,16 +394,6 @@ enum refusal apply_registration_renew(struct apply *apply, const struct registra
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field registration_complete_fields[] = {
-    CODEC_FIELD(struct registration_complete, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_complete, 2, device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_complete, 3, tenant, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_FIELD(struct registration_complete, 4, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_complete, 5, not_after_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_complete, 6, unconfirmed, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(registration_complete);
 
 enum refusal apply_registration_complete(struct apply *apply,
                                          const struct registration_complete *complete)
@@ -493,14 +424,6 @@ enum refusal apply_registration_complete(struct apply *apply,
     return REFUSAL_NONE;
 }
 
-static const struct codec_field registration_fail_fields[] = {
-    CODEC_FIELD(struct registration_fail, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_fail, 2, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_fail, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODED_FIELD(struct registration_fail, 4, error_coded),
-};
-COMMAND_CODEC(registration_fail);
-
 enum refusal apply_registration_fail(struct apply *apply, const struct registration_fail *failure)
 {
     struct registration_view registration;
@@ -516,13 +439,6 @@ enum refusal apply_registration_fail(struct apply *apply, const struct registrat
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field registration_hand_over_fields[] = {
-    CODEC_FIELD(struct registration_hand_over, 1, epoch, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_hand_over, 2, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct registration_hand_over, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-};
-COMMAND_CODEC(registration_hand_over);
 
 enum refusal apply_registration_hand_over(struct apply *apply,
                                           const struct registration_hand_over *hand_over)

@@ -9,12 +9,6 @@
 #include "search/search_purge.h"
 #include "store/command.h"
 
-static const struct codec_field retention_set_fields[] = {
-    CODEC_OPTIONAL(struct retention_set, 1, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1),
-    CODEC_FIELD(struct retention_set, 2, days, CODEC_U64, RETENTION_FOREVER),
-};
-COMMAND_CODEC(retention_set);
-
 enum refusal apply_retention_set(struct apply *apply, const struct retention_set *set)
 {
     struct retention_row row;
@@ -29,14 +23,6 @@ enum refusal apply_retention_set(struct apply *apply, const struct retention_set
     return REFUSAL_NONE;
 }
 
-static const struct codec_field records_expire_fields[] = {
-    CODEC_OPTIONAL(struct records_expire, 1, count, CODEC_U64, STORE_TRIM_MAX),
-    CODEC_OPTIONAL(struct records_expire, 2, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1),
-    CODEC_OPTIONAL(struct records_expire, 3, with_pending, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct records_expire, 4, for_space, CODEC_BOOL, 1),
-};
-COMMAND_CODEC(records_expire);
-
 enum refusal apply_records_expire(struct apply *apply, const struct records_expire *expire)
 {
     if (expire->count == 0 && expire->for_space) {
@@ -45,11 +31,6 @@ enum refusal apply_records_expire(struct apply *apply, const struct records_expi
     apply->value = (uint32_t)expiry_run(apply->txn, apply->stamp->at_ms, expire);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field index_purge_fields[] = {
-    CODEC_FIELD(struct index_purge, 1, entries, CODEC_U64, STORE_PURGE_MAX),
-};
-COMMAND_CODEC(index_purge);
 
 enum refusal apply_index_purge(struct apply *apply, const struct index_purge *purge)
 {

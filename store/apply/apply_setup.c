@@ -10,19 +10,6 @@
 
 #define SETUP_KEY "setup"
 
-static const struct codec_field setup_set_fields[] = {
-    CODEC_OPTIONAL(struct setup_set, 1, syslog, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 2, gateways, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 3, timezone, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 4, page, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 5, notify, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 6, smtp, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct setup_set, 7, copy_to, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
-    COMMAND_AUDIT_SEEN(struct setup_set, 8),
-    CODEC_SINCE(struct setup_set, 9, page_name, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX, 8),
-};
-COMMAND_CODEC(setup_set);
-
 enum refusal precondition_setup_set(struct apply *apply, const struct setup_set *set)
 {
     static const enum command_type changes[] = {COMMAND_SETUP_SET, 0};

@@ -15,17 +15,6 @@ static enum refusal check_generation(struct apply *apply, uint64_t generation)
     return row.generation == generation ? REFUSAL_NONE : REFUSAL_OVERTAKEN;
 }
 
-static const struct codec_field tenant_prepare_fields[] = {
-    CODEC_FIELD(struct tenant_prepare, 1, generation, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct tenant_prepare, 2, cloud, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct tenant_prepare, 3, tenant_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct tenant_prepare, 4, client_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct tenant_prepare, 5, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_FIELD(struct tenant_prepare, 6, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_FIELD(struct tenant_prepare, 7, key_epoch, CODEC_U64, UINT32_MAX),
-};
-COMMAND_CODEC(tenant_prepare);
-
 enum refusal precondition_tenant_prepare(struct apply *apply, const struct tenant_prepare *prepare)
 {
     if (!key_is_present(apply, prepare->key_epoch)) {
@@ -54,12 +43,6 @@ enum refusal apply_tenant_prepare(struct apply *apply, const struct tenant_prepa
     return REFUSAL_NONE;
 }
 
-static const struct codec_field tenant_connect_fields[] = {
-    CODEC_FIELD(struct tenant_connect, 1, generation, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct tenant_connect, 2, proof, CODEC_MESSAGE, 0, &tenant_proof_codec),
-};
-COMMAND_CODEC(tenant_connect);
-
 enum refusal precondition_tenant_connect(struct apply *apply, const struct tenant_connect *connect)
 {
     return check_generation(apply, connect->generation);
@@ -79,11 +62,6 @@ enum refusal apply_tenant_connect(struct apply *apply, const struct tenant_conne
     tenant_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
-
-static const struct codec_field tenant_disconnect_fields[] = {
-    CODEC_FIELD(struct tenant_disconnect, 1, generation, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(tenant_disconnect);
 
 enum refusal precondition_tenant_disconnect(struct apply *apply,
                                             const struct tenant_disconnect *disconnect)

@@ -44,14 +44,6 @@ bool token_is_orphaned(struct txn *txn, struct slice creator)
            actor_is_former_admin(txn, creator);
 }
 
-static const struct codec_field api_token_create_fields[] = {
-    CODEC_FIELD(struct api_token_create, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct api_token_create, 2, role, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_FIELD(struct api_token_create, 3, hash, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct api_token_create, 4, expires_at_ms, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(api_token_create);
-
 enum refusal apply_api_token_create(struct apply *apply, const struct api_token_create *create)
 {
     const struct codec_list tokens = api_tokens_get(apply->txn);
@@ -92,11 +84,6 @@ static void remember_revoked(struct txn *txn, const struct api_token_view *token
     }
 }
 
-static const struct codec_field api_token_revoke_fields[] = {
-    CODEC_FIELD(struct api_token_revoke, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(api_token_revoke);
-
 enum refusal apply_api_token_revoke(struct apply *apply, const struct api_token_revoke *revoke)
 {
     struct codec_list tokens = api_tokens_get(apply->txn);
@@ -128,7 +115,7 @@ void tokens_revoke_orphaned(struct apply *apply)
         api_tokens_put(apply->txn, (struct codec_list){api, kept});
     }
     const struct codec_list join_tokens =
-        rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_row_codec);
+        rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
     const struct join_token_view *join = join_tokens.items;
     for (size_t i = 0; i < join_tokens.count; i++) {
         if (token_is_orphaned(apply->txn, join[i].created_by)) {
@@ -137,11 +124,6 @@ void tokens_revoke_orphaned(struct apply *apply)
         }
     }
 }
-
-static const struct codec_field api_token_use_fields[] = {
-    CODEC_FIELD(struct api_token_use, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-COMMAND_CODEC(api_token_use);
 
 enum refusal apply_api_token_use(struct apply *apply, const struct api_token_use *use)
 {
@@ -173,24 +155,12 @@ enum refusal apply_proxy_enable(struct apply *apply, const struct proxy_enable *
     return REFUSAL_NONE;
 }
 
-static const struct codec_field proxy_disable_fields[] = {
-    CODEC_OPTIONAL(struct proxy_disable, 1, reserved, CODEC_U64, 0),
-};
-COMMAND_CODEC(proxy_disable);
-
 enum refusal apply_proxy_disable(struct apply *apply, const struct proxy_disable *disable)
 {
     (void)disable;
     proxy_row_put(apply->txn, &(struct proxy_enable){0});
     return REFUSAL_NONE;
 }
-
-static const struct codec_field web_note_fields[] = {
-    CODEC_FIELD(struct web_note, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct web_note, 2, page_not_after_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct web_note, 3, relay_not_after_ms, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(web_note);
 
 static bool is_member(struct txn *txn, uint64_t node_id)
 {

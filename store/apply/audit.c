@@ -395,7 +395,7 @@ static void print_join_refuse(struct txn *txn, const struct command *command,
     const struct join_refuse *refuse = &command->body.join_refuse;
     struct join_token_view token;
     const bool is_last =
-        row_get(txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_row_codec, &token) &&
+        row_get(txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_view_codec, &token) &&
         token.refusal_count + 1 == STORE_JOIN_REFUSALS_MAX;
     print_text(out, refuse->name,
                is_last ? " (further refusals with this token are not recorded)" : "");

@@ -31,12 +31,6 @@ static void compare(struct txn *txn, const struct checkpoint *checkpoint)
     }
 }
 
-static const struct codec_field checkpoint_fields[] = {
-    CODEC_OPTIONAL(struct checkpoint, 1, index, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct checkpoint, 2, digest, CODEC_BYTES, STORE_DIGEST_SIZE),
-};
-COMMAND_CODEC(checkpoint);
-
 enum refusal apply_checkpoint(struct apply *apply, const struct checkpoint *checkpoint)
 {
     if (checkpoint->digest.size != (checkpoint->index == 0 ? 0 : STORE_DIGEST_SIZE)) {

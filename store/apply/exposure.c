@@ -17,16 +17,6 @@ struct widenings_row {
     struct codec_list items;
 };
 
-static const struct codec_field widening_fields[] = {
-    CODEC_FIELD(struct widening, 1, number, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct widening, 2, kind, CODEC_U64, WIDENING_KIND_COUNT - 1),
-    CODEC_FIELD(struct widening, 3, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct widening, 4, actor, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct widening, 5, name, CODEC_TEXT, STORE_URL_SIZE_MAX),
-    CODEC_OPTIONAL(struct widening, 6, omissions, CODEC_U64, UINT64_MAX),
-};
-static const struct codec widening_codec = CODEC(struct widening, "widening", widening_fields);
-
 static const struct codec_field row_fields[] = {
     CODEC_NESTED_OPTIONAL(struct widenings_row, 1, items, CODEC_LIST, STORE_WIDENINGS_MAX,
                           &widening_codec),

@@ -116,11 +116,6 @@ void leftovers_adopt(struct apply *apply, struct codec_list brought)
     registration_row_put(apply->txn, &registration);
 }
 
-static const struct codec_field registration_confirm_fields[] = {
-    CODEC_FIELD(struct registration_confirm, 1, epoch, CODEC_U64, UINT64_MAX),
-};
-COMMAND_CODEC(registration_confirm);
-
 enum refusal apply_registration_confirm(struct apply *apply,
                                         const struct registration_confirm *confirm)
 {

@@ -12,57 +12,6 @@
 #include "command_fields.h"
 #include "store/command.h"
 
-static const struct codec_field outcome_fields[] = {
-    CODEC_FIELD(struct remedy_outcome, 1, appliance, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct remedy_outcome, 2, state, CODEC_U64, ACTION_UNKNOWN),
-    CODEC_OPTIONAL(struct remedy_outcome, 3, error, CODEC_TEXT, STORE_OUTCOME_SIZE_MAX),
-    CODED_FIELD(struct remedy_outcome, 4, error_coded),
-};
-const struct codec remedy_outcome_codec = CODEC(struct remedy_outcome, "outcome", outcome_fields);
-
-static const struct codec_field search_fields[] = {
-    CODEC_OPTIONAL(struct remedy_search, 1, sender, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct remedy_search, 2, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct remedy_search, 3, from_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct remedy_search, 4, to_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec remedy_search_codec = CODEC(struct remedy_search, "search", search_fields);
-
-static const struct codec_field action_fields[] = {
-    CODEC_FIELD(struct action_view, 1, number, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct action_view, 2, state, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_FIELD(struct action_view, 3, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct action_view, 4, actor, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_FIELD(struct action_view, 5, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),
-    CODEC_FIELD(struct action_view, 6, type, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct action_view, 7, value, CODEC_TEXT, STORE_KEY_SIZE_MAX),
-    CODEC_FIELD(struct action_view, 8, module, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_FIELD(struct action_view, 9, action, CODEC_TEXT, STORE_ACTION_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_view, 10, title, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_FIELD(struct action_view, 11, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_view, 12, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_view, 13, remedy, CODEC_U64, REMEDY_KIND_COUNT - 1),
-    CODEC_NESTED_OPTIONAL(struct action_view, 14, outcomes, CODEC_LIST, STORE_ENTRIES_MAX,
-                          &remedy_outcome_codec),
-    CODEC_OPTIONAL(struct action_view, 15, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_view, 16, mid, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 17, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 18, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 19, gateway_mid, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 20, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODED_FIELD(struct action_view, 21, error_coded),
-    CODEC_OPTIONAL(struct action_view, 22, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct action_view, 23, search, CODEC_MESSAGE, 0, &remedy_search_codec),
-    CODEC_OPTIONAL(struct action_view, 24, term_id, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_OPTIONAL(struct action_view, 25, expires_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 26, batch, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct action_view, 27, may_be_sent, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct action_view, 28, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct action_view, 29, received_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct action_view, 30, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX),
-};
-const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
-
 static const char by_number[] = "action/";
 static const char by_request[] = "action_request/";
 

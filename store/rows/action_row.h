@@ -10,10 +10,6 @@
 #include "db/txn.h"
 #include "store/store.h"
 
-extern const struct codec action_view_codec;
-extern const struct codec remedy_outcome_codec;
-extern const struct codec remedy_search_codec;
-
 bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out);
 void action_row_put(struct txn *txn, const struct action_view *row);
 void action_row_delete(struct txn *txn, const struct action_view *row);

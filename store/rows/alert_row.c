@@ -17,28 +17,6 @@
 
 /* ---- Findings ---- */
 
-static const struct codec_field finding_fields[] = {
-    CODEC_FIELD(struct alert_finding, 1, kind, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 2, watch, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_FIELD(struct alert_finding, 3, search, CODEC_TEXT, STORE_ALERT_SEARCH_SIZE_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 4, first_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 5, last_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 6, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 7, people, CODEC_TEXTS, STORE_ALERT_PEOPLE_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 8, has_more_people, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct alert_finding, 9, has_reached, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct alert_finding, 10, value, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 11, detail, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 12, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_finding, 13, only_adds, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct alert_finding, 14, is_guess, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct alert_finding, 15, sequence, CODEC_U64, UINT64_MAX),
-    CODEC_SINCE(struct alert_finding, 16, sender, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX,
-                ALERT_SCOPE_LEVEL),
-    CODEC_SINCE(struct alert_finding, 17, scope, CODEC_U64, ALERT_SCOPE_KIND, ALERT_SCOPE_LEVEL),
-};
-const struct codec alert_finding_codec = CODEC(struct alert_finding, "finding", finding_fields);
-
 bool alert_finding_is_same(const struct alert_finding *one, const struct alert_finding *other)
 {
     return one->kind == other->kind && slice_equal(one->watch, other->watch) &&
@@ -100,17 +78,6 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
 
 /* ---- Requests for a release ---- */
 
-static const struct codec_field release_fields[] = {
-    CODEC_OPTIONAL(struct release_view, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_view, 2, mid, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct release_view, 3, recipient, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_view, 4, quarantine, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_view, 5, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_view, 6, asked_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct release_view, 7, outcome, CODEC_U64, RELEASE_EXPIRED),
-};
-static const struct codec release_codec = CODEC(struct release_view, "release", release_fields);
-
 const struct alert_view *alert_release_find(struct codec_list alerts, const struct release_ask *ask)
 {
     const struct alert_view *all = alerts.items;
@@ -152,71 +119,23 @@ const char *alert_verdict_name(uint64_t verdict)
     return verdict <= ALERT_VERDICT_PHISHING ? names[verdict] : "";
 }
 
-static const struct codec_field counters_fields[] = {
-    CODEC_OPTIONAL(struct alert_counters, 1, mark, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_counters, 2, last_number, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_counters, 3, open, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_counters, 4, dropped, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_counters, 5, changes, CODEC_U64, UINT64_MAX),
-};
-static const struct codec counters_codec = CODEC(struct alert_counters, "alerts", counters_fields);
-
 void alert_counters_get(struct txn *txn, struct alert_counters *out)
 {
-    if (!row_get(txn, TABLE_META, slice_of(counters_codec.name), &counters_codec, out)) {
+    if (!row_get(txn, TABLE_META, slice_of(alert_counters_codec.name), &alert_counters_codec,
+                 out)) {
         *out = (struct alert_counters){0};
     }
 }
 
 void alert_counters_put(struct txn *txn, const struct alert_counters *counters)
 {
-    row_put(txn, TABLE_META, slice_of(counters_codec.name), &counters_codec, counters);
+    row_put(txn, TABLE_META, slice_of(alert_counters_codec.name), &alert_counters_codec, counters);
 }
 
 void alert_counters_begin(struct txn *txn)
 {
     alert_counters_put(txn, &(struct alert_counters){.mark = txn->head->export.last_sequence});
 }
-
-static const struct codec_field facts_fields[] = {
-    CODEC_OPTIONAL(struct report_facts, 1, delivered, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct report_facts, 2, clicked, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct report_facts, 3, is_partial, CODEC_BOOL, 1),
-    CODEC_NESTED_OPTIONAL(struct report_facts, 4, cause, CODEC_MESSAGE, 0, &coded_codec),
-    CODEC_SINCE(struct report_facts, 5, is_graymail, CODEC_BOOL, 1, 7),
-    CODEC_SINCE(struct report_facts, 6, is_known_sender, CODEC_BOOL, 1, 7),
-    CODEC_SINCE(struct report_facts, 7, sender_name, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX, 8),
-    CODEC_SINCE(struct report_facts, 8, visitors, CODEC_U64, UINT64_MAX, 8),
-};
-const struct codec report_facts_codec = CODEC(struct report_facts, "report_facts", facts_fields);
-
-static const struct codec_field comment_fields[] = {
-    CODEC_OPTIONAL(struct alert_comment, 1, reporter, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
-    CODEC_FIELD(struct alert_comment, 2, text, CODEC_TEXT, STORE_ALERT_COMMENT_SIZE_MAX),
-};
-static const struct codec comment_codec = CODEC(struct alert_comment, "comment", comment_fields);
-
-static const struct codec_field alert_fields[] = {
-    CODEC_FIELD(struct alert_view, 1, number, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct alert_view, 2, finding, CODEC_MESSAGE, 0, &alert_finding_codec),
-    CODEC_FIELD(struct alert_view, 3, raised_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct alert_view, 4, changed_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_view, 5, done_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_view, 6, done_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct alert_view, 7, release, CODEC_MESSAGE, 0, &release_codec),
-    CODEC_OPTIONAL(struct alert_view, 8, done_note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct alert_view, 9, reports, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_view, 10, reporters, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct alert_view, 11, facts, CODEC_MESSAGE, 0, &report_facts_codec),
-    CODEC_OPTIONAL(struct alert_view, 12, has_mails, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct alert_view, 13, unconfirmed, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct alert_view, 14, unconfirmed_by, CODEC_TEXTS, STORE_ALERT_UNCONFIRMED_MAX),
-    CODEC_OPTIONAL(struct alert_view, 15, verdict, CODEC_U64, ALERT_VERDICT_PHISHING),
-    CODEC_NESTED_OPTIONAL(struct alert_view, 16, comments, CODEC_LIST, STORE_ALERT_COMMENTS_MAX,
-                          &comment_codec),
-    CODEC_OPTIONAL(struct alert_view, 20, contained_in, CODEC_U64, UINT64_MAX),
-};
-static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 
 /* A full list can gain the open alerts of four kinds of findings, and the requests. The leader keeps to the mailbox's
  * limits itself, but an operator may reopen an alert meanwhile. */
@@ -249,13 +168,14 @@ static struct slice alert_key(const char *prefix, uint64_t number, char room[KEY
 bool alert_row_get(struct txn *txn, uint64_t number, struct alert_view *out)
 {
     char room[KEY_SIZE];
-    return row_get(txn, TABLE_META, alert_key(ALERT_PREFIX, number, room), &alert_codec, out);
+    return row_get(txn, TABLE_META, alert_key(ALERT_PREFIX, number, room), &alert_view_codec, out);
 }
 
 void alert_row_put(struct txn *txn, const struct alert_view *alert)
 {
     char room[KEY_SIZE];
-    row_put(txn, TABLE_META, alert_key(ALERT_PREFIX, alert->number, room), &alert_codec, alert);
+    row_put(txn, TABLE_META, alert_key(ALERT_PREFIX, alert->number, room), &alert_view_codec,
+            alert);
 }
 
 static struct slice bytes_get(struct txn *txn, const char *prefix, uint64_t number)
@@ -388,7 +308,7 @@ struct codec_list alert_rows_all(struct txn *txn)
          more && count < ROWS_MAX && scan.key.size > PREFIX_SIZE &&
          memcmp(scan.key.data, ALERT_PREFIX, PREFIX_SIZE) == 0;
          more = scan_next(&scan)) {
-        row_decode(txn, scan.value, &alert_codec, &all[count++]);
+        row_decode(txn, scan.value, &alert_view_codec, &all[count++]);
     }
     scan_close(&scan);
     return (struct codec_list){all, failed(txn->status) ? 0 : count};
@@ -406,19 +326,9 @@ static struct codec_list list_get(struct txn *txn, struct slice key, const struc
     return row_get(txn, TABLE_META, key, codec, &row) ? row.items : (struct codec_list){0};
 }
 
-static const struct codec_field watch_fields[] = {
-    CODEC_FIELD(struct watch_view, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct watch_view, 2, search, CODEC_TEXT, STORE_WATCH_SEARCH_SIZE_MAX),
-    CODEC_OPTIONAL(struct watch_view, 3, indicator_count, CODEC_U64, STORE_INDICATORS_MAX),
-    CODEC_OPTIONAL(struct watch_view, 4, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct watch_view, 5, after, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct watch_view, 6, created_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct watch_view, 7, created_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-};
-static const struct codec watch_codec = CODEC(struct watch_view, "watch", watch_fields);
-
 static const struct codec_field watches_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct list_row, 1, items, CODEC_LIST, STORE_WATCHES_MAX, &watch_codec),
+    CODEC_NESTED_OPTIONAL(struct list_row, 1, items, CODEC_LIST, STORE_WATCHES_MAX,
+                          &watch_view_codec),
 };
 static const struct codec watches_codec = CODEC(struct list_row, "watches", watches_fields);
 

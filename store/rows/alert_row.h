@@ -16,9 +16,6 @@
 #include "db/txn.h"
 #include "store/alerts.h"
 
-extern const struct codec alert_finding_codec;
-extern const struct codec report_facts_codec;
-
 /* Zero before it was ever put. */
 void alert_counters_get(struct txn *txn, struct alert_counters *out);
 void alert_counters_put(struct txn *txn, const struct alert_counters *counters);

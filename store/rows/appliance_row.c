@@ -9,12 +9,6 @@
 
 #include "command_fields.h"
 
-static const struct codec_field count_fields[] = {
-    CODEC_FIELD(struct appliance_count, 1, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct appliance_count, 2, count, CODEC_U64, UINT64_MAX),
-};
-static const struct codec count_codec = CODEC(struct appliance_count, "count", count_fields);
-
 static const struct codec_field row_fields[] = {
     CODEC_FIELD(struct appliance_row, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct appliance_row, 2, host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
@@ -22,11 +16,11 @@ static const struct codec_field row_fields[] = {
     CODEC_FIELD(struct appliance_row, 4, first_arrival_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct appliance_row, 5, last_arrival_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct appliance_row, 6, records, CODEC_LIST, APPLIANCE_STEPS,
-                          &count_codec),
+                          &appliance_count_codec),
     CODEC_NESTED_OPTIONAL(struct appliance_row, 7, lines, CODEC_LIST, APPLIANCE_HOURS,
-                          &count_codec),
+                          &appliance_count_codec),
     CODEC_NESTED_OPTIONAL(struct appliance_row, 8, lines_not_understood, CODEC_LIST,
-                          APPLIANCE_HOURS, &count_codec),
+                          APPLIANCE_HOURS, &appliance_count_codec),
     CODEC_OPTIONAL(struct appliance_row, 9, habit.minute, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct appliance_row, 10, habit.periods, CODEC_U64, HABIT_PERIODS),
     CODEC_OPTIONAL(struct appliance_row, 11, habit.longest, CODEC_BYTES,
@@ -34,7 +28,7 @@ static const struct codec_field row_fields[] = {
     CODEC_OPTIONAL(struct appliance_row, 12, habit.latest, CODEC_BYTES,
                    sizeof(uint8_t[HABIT_LATEST][2])),
     CODEC_NESTED_OPTIONAL(struct appliance_row, 13, misread, CODEC_LIST, APPLIANCE_HOURS,
-                          &count_codec),
+                          &appliance_count_codec),
     CODEC_OPTIONAL(struct appliance_row, 14, end.followed_from_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct appliance_row, 15, end.last_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct appliance_row, 16, end.pause_ms, CODEC_U64, UINT64_MAX),

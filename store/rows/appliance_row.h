@@ -9,18 +9,13 @@
 
 #include "db/txn.h"
 #include "store/habit.h"
+#include "store/schema/appliances.h"
 
 #define APPLIANCE_HOUR_MS UINT64_C(3600000)
 #define APPLIANCE_HOURS 24
 #define APPLIANCE_STEP_MS UINT64_C(300000)
 /* An hour, and the step that has begun. */
 #define APPLIANCE_STEPS 13
-
-/* How many there were in the period that begins at `at_ms`. */
-struct appliance_count {
-    uint64_t at_ms;
-    uint64_t count;
-};
 
 /* The fields of struct habit. */
 struct habit_row {

@@ -9,36 +9,6 @@
 
 #include "store/command.h"
 
-static const struct codec_field place_fields[] = {
-    CODEC_OPTIONAL(struct archive_place, 1, urls, CODEC_TEXT, STORE_ARCHIVE_URLS_SIZE_MAX),
-    CODEC_OPTIONAL(struct archive_place, 2, prefix, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct archive_place, 3, instance, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct archive_place, 4, ca_pem, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_OPTIONAL(struct archive_place, 5, user, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct archive_place, 6, sealed_password, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-};
-const struct codec archive_place_codec = CODEC(struct archive_place, "archive_place", place_fields);
-
-static const struct codec_field month_fields[] = {
-    CODEC_FIELD(struct archive_month, 1, month, CODEC_U64, ARCHIVE_MONTH_LAST),
-    CODEC_OPTIONAL(struct archive_month, 2, is_web, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct archive_month, 3, count, CODEC_U64, INT64_MAX),
-    CODEC_OPTIONAL(struct archive_month, 4, sequence, CODEC_U64, INT64_MAX),
-    CODEC_OPTIONAL(struct archive_month, 5, absent_count, CODEC_U64, INT64_MAX),
-    CODEC_OPTIONAL(struct archive_month, 6, is_expired, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct archive_month, 7, stored_ms, CODEC_U64, INT64_MAX),
-    CODEC_OPTIONAL(struct archive_month, 8, restored_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec archive_month_codec = CODEC(struct archive_month, "archive_month", month_fields);
-
-static const struct codec_field difference_fields[] = {
-    CODEC_OPTIONAL(struct archive_difference, 1, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_difference, 2, oldest_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct archive_difference, 3, newest_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec archive_difference_codec =
-    CODEC(struct archive_difference, "archive_difference", difference_fields);
-
 static const struct codec_field row_fields[] = {
     CODEC_NESTED(struct archive_view, 1, place, CODEC_MESSAGE, 0, &archive_place_codec),
     CODEC_FIELD(struct archive_view, 2, generation, CODEC_U64, UINT64_MAX),

@@ -18,10 +18,6 @@ struct archive_month;
 /* Likewise, a gap. */
 #define ARCHIVE_GAP_LEVEL 5
 
-extern const struct codec archive_place_codec;
-extern const struct codec archive_month_codec;
-extern const struct codec archive_difference_codec;
-
 bool archive_month_is_due(const struct archive_month *month, const struct archive_expire *expire);
 
 /* False while no archive is enabled; `*out` then has what outlives archive_disable. */

@@ -10,25 +10,6 @@
 
 #include "action_row.h"
 
-static const struct codec_field expiry_fields[] = {
-    CODEC_FIELD(struct block_expiry, 1, term_id, CODEC_BYTES, STORE_HASH_SIZE),
-    CODEC_FIELD(struct block_expiry, 2, type, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct block_expiry, 3, value, CODEC_TEXT, STORE_KEY_SIZE_MAX),
-    CODEC_FIELD(struct block_expiry, 4, expires_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct block_expiry, 5, listing, CODEC_U64, UINT32_MAX),
-    CODEC_FIELD(struct block_expiry, 6, due_ms, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct block_expiry, 7, failure, CODEC_MESSAGE, 0, &remedy_outcome_codec),
-    CODEC_OPTIONAL(struct block_expiry, 8, casebook, CODEC_U64, UINT64_MAX),
-};
-static const struct codec expiry_codec = CODEC(struct block_expiry, "block_expiry", expiry_fields);
-
-static const struct codec_field counts_fields[] = {
-    CODEC_FIELD(struct block_expiry_counts, 1, all, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct block_expiry_counts, 2, failed, CODEC_U64, UINT64_MAX),
-};
-static const struct codec counts_codec =
-    CODEC(struct block_expiry_counts, "block_counts", counts_fields);
-
 static const char by_term[] = "block_expiry/";
 static const char by_due[] = "block_due/";
 static const char by_failure[] = "block_failed/";
@@ -50,7 +31,7 @@ static struct slice key_of(const char *prefix, uint64_t at_ms, struct slice term
 struct block_expiry_counts block_expiry_row_counts(struct txn *txn)
 {
     struct block_expiry_counts counts = {0};
-    (void)row_get(txn, TABLE_META, slice_of(counts_key), &counts_codec, &counts);
+    (void)row_get(txn, TABLE_META, slice_of(counts_key), &block_expiry_counts_codec, &counts);
     return counts;
 }
 
@@ -58,7 +39,7 @@ bool block_expiry_row_get(struct txn *txn, struct slice term_id, struct block_ex
 {
     char room[KEY_SIZE];
     return term_id.size == STORE_HASH_SIZE &&
-           row_get(txn, TABLE_META, key_of(by_term, 0, term_id, room), &expiry_codec, out);
+           row_get(txn, TABLE_META, key_of(by_term, 0, term_id, room), &block_expiry_codec, out);
 }
 
 static bool get_first(struct txn *txn, struct slice prefix, struct block_expiry *out)
@@ -95,7 +76,7 @@ void block_expiry_row_delete(struct txn *txn, struct slice term_id)
     txn_delete(txn, TABLE_META, key_of(by_term, 0, term_id, room));
     txn_delete(txn, TABLE_META, key_of(by_due, row.due_ms, term_id, room));
     txn_delete(txn, TABLE_META, key_of(by_failure, row.expires_ms, term_id, room));
-    row_put(txn, TABLE_META, slice_of(counts_key), &counts_codec, &counts);
+    row_put(txn, TABLE_META, slice_of(counts_key), &block_expiry_counts_codec, &counts);
 }
 
 void block_expiry_row_put(struct txn *txn, const struct block_expiry *row)
@@ -105,11 +86,11 @@ void block_expiry_row_put(struct txn *txn, const struct block_expiry *row)
     block_expiry_row_delete(txn, id);
     struct block_expiry_counts counts = block_expiry_row_counts(txn);
     counts.all++;
-    row_put(txn, TABLE_META, key_of(by_term, 0, id, room), &expiry_codec, row);
+    row_put(txn, TABLE_META, key_of(by_term, 0, id, room), &block_expiry_codec, row);
     txn_put(txn, TABLE_META, key_of(by_due, row->due_ms, id, room), id);
     if (row->failure.state != 0) {
         counts.failed++;
         txn_put(txn, TABLE_META, key_of(by_failure, row->expires_ms, id, room), id);
     }
-    row_put(txn, TABLE_META, slice_of(counts_key), &counts_codec, &counts);
+    row_put(txn, TABLE_META, slice_of(counts_key), &block_expiry_counts_codec, &counts);
 }

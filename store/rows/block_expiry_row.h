@@ -14,11 +14,7 @@
 
 #include "db/txn.h"
 #include "store/block_expiry.h"
-
-struct block_expiry_counts {
-    uint64_t all;
-    uint64_t failed;
-};
+#include "store/schema/actions.h"
 
 struct block_expiry_counts block_expiry_row_counts(struct txn *txn);
 

@@ -17,109 +17,6 @@
 #define HASH_SIZE 16U /* Of an observable's SHA-256. */
 #define MARK "1"      /* The value of rows that say all by being there. */
 
-/* ---- Codecs ---- */
-
-static const struct codec_field case_observable_fields[] = {
-    CODEC_NESTED(struct case_observable, 1, observable, CODEC_MESSAGE, 0, &observable_codec),
-    CODEC_OPTIONAL(struct case_observable, 2, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_observable, 3, at_ms, CODEC_U64, UINT64_MAX),
-};
-static const struct codec case_observable_codec =
-    CODEC(struct case_observable, "case_observable", case_observable_fields);
-
-static const struct codec_field case_note_view_fields[] = {
-    CODEC_FIELD(struct case_note_view, 1, id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_note_view, 2, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_note_view, 3, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct case_note_view, 4, text, CODEC_MESSAGE, 0, &case_text_codec),
-};
-static const struct codec case_note_view_codec =
-    CODEC(struct case_note_view, "case_note_view", case_note_view_fields);
-
-static const struct codec_field case_activity_fields[] = {
-    CODEC_OPTIONAL(struct case_activity, 1, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_activity, 2, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_FIELD(struct case_activity, 3, deed, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct case_activity, 4, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_activity, 5, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-static const struct codec case_activity_codec =
-    CODEC(struct case_activity, "case_activity", case_activity_fields);
-
-static const struct codec_field case_fields[] = {
-    CODEC_FIELD(struct case_view, 1, id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct case_view, 2, key, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
-    CODEC_FIELD(struct case_view, 3, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_view, 4, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
-    CODEC_FIELD(struct case_view, 5, tlp, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_FIELD(struct case_view, 6, revision, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 7, edited, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 8, created_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 9, created_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_view, 10, changed_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 11, saved_revision, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 12, saved_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 13, cloud_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_view, 14, begun_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 15, fault, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct case_view, 16, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_view, 17, removing, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct case_view, 18, notes_given, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct case_view, 19, observables, CODEC_LIST, STORE_CASE_OBSERVABLES_MAX,
-                          &case_observable_codec),
-    CODEC_NESTED_OPTIONAL(struct case_view, 20, notes, CODEC_LIST, STORE_CASE_NOTES_MAX,
-                          &case_note_view_codec),
-    CODEC_NESTED_OPTIONAL(struct case_view, 21, activity, CODEC_LIST, CASE_ACTIVITY_MAX,
-                          &case_activity_codec),
-    CODEC_OPTIONAL(struct case_view, 22, closed_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_view, 23, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_view, 24, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODED_FIELD(struct case_view, 25, error_coded),
-    CODEC_OPTIONAL(struct case_view, 26, subject, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
-};
-static const struct codec case_codec = CODEC(struct case_view, "case", case_fields);
-
-static const struct codec_field case_brief_fields[] = {
-    CODEC_FIELD(struct case_brief, 1, id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct case_brief, 2, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_brief, 3, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_brief, 4, changed_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_brief, 5, saved_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_brief, 6, closed_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_brief, 7, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-const struct codec case_brief_codec = CODEC(struct case_brief, "case_brief", case_brief_fields);
-
-static const struct codec_field case_person_fields[] = {
-    CODEC_FIELD(struct case_person, 1, actor, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_FIELD(struct case_person, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_person, 3, since_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec case_person_codec = CODEC(struct case_person, "case_person", case_person_fields);
-
-static const struct codec_field case_counters_fields[] = {
-    CODEC_OPTIONAL(struct case_counters, 1, last_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_counters, 2, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_counters, 3, request, CODEC_U64, UINT64_MAX),
-};
-static const struct codec case_counters_codec =
-    CODEC(struct case_counters, "case_counters", case_counters_fields);
-
-static const struct codec_field case_step_fields[] = {
-    CODEC_FIELD(struct case_step, 1, kind, CODEC_U64, STORE_ENUM_MAX),
-    CODEC_OPTIONAL(struct case_step, 2, describes, CODEC_BOOL, 1),
-    CODEC_NESTED(struct case_step, 3, content, CODEC_MESSAGE, 0, &case_content_codec),
-};
-static const struct codec case_step_codec = CODEC(struct case_step, "case_step", case_step_fields);
-
-static const struct codec_field case_tick_view_fields[] = {
-    CODEC_OPTIONAL(struct case_tick_view, 1, key, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct case_tick_view, 2, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct case_tick_view, 3, at_ms, CODEC_U64, UINT64_MAX),
-};
-static const struct codec case_tick_view_codec =
-    CODEC(struct case_tick_view, "case_tick_view", case_tick_view_fields);
-
 /* ---- Keys ---- */
 
 struct key {
@@ -384,7 +281,7 @@ static void delete_evidence(struct txn *txn, uint64_t id)
 bool case_row_get(struct txn *txn, uint64_t id, struct case_view *out)
 {
     const struct key key = key_of_id('c', id);
-    return row_get(txn, TABLE_META, key_slice(&key), &case_codec, out);
+    return row_get(txn, TABLE_META, key_slice(&key), &case_view_codec, out);
 }
 
 bool case_brief_get(struct txn *txn, uint64_t id, struct case_brief *out)
@@ -412,7 +309,7 @@ void case_row_put(struct txn *txn, const struct case_view *row)
         .closed_ms = row->closed_ms,
         .owner = row->owner,
     };
-    row_put(txn, TABLE_META, key_slice(&key), &case_codec, row);
+    row_put(txn, TABLE_META, key_slice(&key), &case_view_codec, row);
     if (row->removing) {
         txn_delete(txn, TABLE_META, key_slice(&brief_key));
         delete_evidence(txn, row->id);

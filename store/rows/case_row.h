@@ -24,22 +24,10 @@
 
 #include "db/txn.h"
 #include "store/command.h"
+#include "store/schema/cases.h"
 #include "store/store.h"
 
 #define CASE_PERSONS_MAX 128 /* Whose current case is known. */
-#define CASE_ACTIVITY_MAX 50 /* The newest of a case. */
-
-struct case_counters {
-    uint64_t last_id;
-    uint64_t count;   /* Of cases. */
-    uint64_t request; /* Number of the newest. */
-};
-
-struct case_person {
-    struct slice actor;
-    uint64_t casebook;
-    uint64_t since_ms;
-};
 
 void case_counters_get(struct txn *txn, struct case_counters *out);
 void case_counters_put(struct txn *txn, const struct case_counters *counters);
@@ -108,8 +96,5 @@ void case_scan(struct txn *txn, char kind, uint64_t from, case_visit *visit, voi
 
 /* The id at the end of a key; latches STATUS_CORRUPT and gives 0 if there is none. */
 uint64_t case_id_of_key(struct txn *txn, struct slice key);
-
-extern const struct codec case_brief_codec;
-extern const struct codec case_person_codec;
 
 #endif

@@ -12,41 +12,9 @@
 #include "store/retention_view.h"
 
 #define NUMBER(type, tag, member) CODEC_OPTIONAL(struct type, tag, member, CODEC_U64, UINT64_MAX)
-#define REASON(type, tag)                                                                          \
-    CODEC_OPTIONAL(struct type, tag, reason, CODEC_U64, DELETION_REASON_COUNT - 1)
-#define CLASS(type, tag)                                                                           \
-    CODEC_OPTIONAL(struct type, tag, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1)
 
 /* The lines that are looked at for one that goes on: each class and reason, confirmed or not. */
 #define OPEN_LINES_MAX (2 * RETENTION_CLASS_COUNT * DELETION_LOGGED_REASON_COUNT)
-
-static const struct codec_field confirm_fields[] = {
-    REASON(deletion_confirm, 1),
-    NUMBER(deletion_confirm, 2, record_count),
-    CLASS(deletion_confirm, 3),
-    NUMBER(deletion_confirm, 4, before_ms),
-    NUMBER(deletion_confirm, 5, sequence),
-    NUMBER(deletion_confirm, 6, days),
-    NUMBER(deletion_confirm, 7, limit),
-};
-const struct codec deletion_confirm_codec =
-    CODEC(struct deletion_confirm, "deletion_confirm", confirm_fields);
-
-static const struct codec_field limits_fields[] = {
-    NUMBER(limits_set, 1, records_max),
-    NUMBER(limits_set, 2, size_max),
-    NUMBER(limits_set, 3, holds),
-    NUMBER(limits_set, 4, outbox_max),
-    COMMAND_AUDIT_SEEN(struct limits_set, 5),
-};
-const struct codec limits_set_codec = CODEC(struct limits_set, "limits_set", limits_fields);
-
-static const struct codec_field confirmation_fields[] = {
-    CODEC_NESTED(struct confirmation, 1, figures, CODEC_MESSAGE, 0, &deletion_confirm_codec),
-    CODEC_OPTIONAL(struct confirmation, 2, actor, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-};
-static const struct codec confirmation_codec =
-    CODEC(struct confirmation, "confirmation", confirmation_fields);
 
 #define CONFIRMATION(tag, member)                                                                  \
     CODEC_NESTED(struct deletion_view, tag, member, CODEC_MESSAGE, 0, &confirmation_codec)
@@ -67,21 +35,6 @@ static const struct codec_field row_fields[] = {
     NUMBER(deletion_view, 13, complete_floor_ms[RETENTION_WEB]),
 };
 static const struct codec row_codec = CODEC(struct deletion_view, "deletion", row_fields);
-
-static const struct codec_field line_fields[] = {
-    NUMBER(deletion_line, 1, number),
-    NUMBER(deletion_line, 2, began_ms),
-    NUMBER(deletion_line, 3, ended_ms),
-    CODEC_OPTIONAL(struct deletion_line, 4, reason, CODEC_U64, DELETION_LOGGED_REASON_COUNT - 1),
-    CLASS(deletion_line, 5),
-    NUMBER(deletion_line, 6, message_count),
-    NUMBER(deletion_line, 7, record_count),
-    NUMBER(deletion_line, 8, unexported_count),
-    NUMBER(deletion_line, 9, oldest_ms),
-    NUMBER(deletion_line, 10, newest_ms),
-    CODEC_OPTIONAL(struct deletion_line, 11, confirmed_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
-};
-static const struct codec line_codec = CODEC(struct deletion_line, "deletion_line", line_fields);
 
 const char *deletion_reason_name(enum deletion_reason reason)
 {
@@ -131,7 +84,7 @@ static struct slice line_key(uint64_t number, uint8_t storage[LINE_KEY_SIZE])
 bool deletion_line_get(struct txn *txn, uint64_t number, struct deletion_line *out)
 {
     uint8_t key[LINE_KEY_SIZE];
-    return row_get(txn, TABLE_META, line_key(number, key), &line_codec, out);
+    return row_get(txn, TABLE_META, line_key(number, key), &deletion_line_codec, out);
 }
 
 static bool find_open_line(struct txn *txn, uint64_t last, const struct deletion_line *added,
@@ -165,7 +118,7 @@ void deletion_line_add(struct txn *txn, struct deletion_view *row, struct deleti
         line = added;
         line.number = ++row->last_line;
     }
-    row_put(txn, TABLE_META, line_key(line.number, key), &line_codec, &line);
+    row_put(txn, TABLE_META, line_key(line.number, key), &deletion_line_codec, &line);
     if (row->last_line > DELETION_LINES_MAX) {
         txn_delete(txn, TABLE_META, line_key(row->last_line - DELETION_LINES_MAX, key));
     }

@@ -9,8 +9,6 @@
 #include "rows.h"
 #include "store/directory.h"
 
-extern const struct codec directory_place_codec;
-
 /* False while no directory is enabled; `*out` then has the last generation, and nothing else. */
 bool directory_row_get(struct txn *txn, struct directory_view *out);
 void directory_row_put(struct txn *txn, const struct directory_view *row);

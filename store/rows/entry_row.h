@@ -9,11 +9,6 @@
 #include "db/txn.h"
 #include "store/entry.h"
 
-extern const struct codec entry_access_codec;
-extern const struct codec entry_key_codec;
-extern const struct codec entry_look_codec;
-extern const struct codec entry_reply_codec;
-
 /* False, with an empty view, if there has never been an entry. */
 bool entry_row_get(struct txn *txn, struct entries_view *out);
 void entry_row_put(struct txn *txn, const struct entries_view *row);

@@ -14,13 +14,6 @@
 
 #define NUMBER(type, tag, member) CODEC_OPTIONAL(struct type, tag, member, CODEC_U64, UINT64_MAX)
 
-static const struct codec_field reader_fields[] = {
-    CODEC_OPTIONAL(struct log_reader, 1, log, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct log_reader, 2, source, CODEC_TEXT, STORE_FEED_SIZE_MAX),
-    CODEC_OPTIONAL(struct log_reader, 3, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-};
-const struct codec log_reader_codec = CODEC(struct log_reader, "log_reader", reader_fields);
-
 static const struct codec_field span_fields[] = {
     CODEC_OPTIONAL(struct log_span, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
     NUMBER(log_span, 2, from_ms),
@@ -60,19 +53,12 @@ static const struct codec_field gap_row_fields[] = {
 };
 static const struct codec gap_row_codec = CODEC(struct gap_row, "gaps", gap_row_fields);
 
-static const struct codec_field cover_fields[] = {
-    CODEC_NESTED(struct log_cover, 1, reader, CODEC_MESSAGE, 0, &log_reader_codec),
-    CODEC_NESTED(struct log_cover, 2, span, CODEC_MESSAGE, 0, &log_span_codec),
-    NUMBER(log_cover, 3, noted_at_ms),
-};
-static const struct codec cover_codec = CODEC(struct log_cover, "log_cover", cover_fields);
-
 struct cover_row {
     struct codec_list covers;
 };
 
 static const struct codec_field cover_row_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct cover_row, 1, covers, CODEC_LIST, COVERS_MAX, &cover_codec),
+    CODEC_NESTED_OPTIONAL(struct cover_row, 1, covers, CODEC_LIST, COVERS_MAX, &log_cover_codec),
 };
 static const struct codec cover_row_codec = CODEC(struct cover_row, "covers", cover_row_fields);
 

@@ -9,9 +9,7 @@
 #include "db/txn.h"
 #include "store/gap_commands.h"
 #include "store/gaps.h"
-
-extern const struct codec log_reader_codec;
-extern const struct codec log_span_codec;
+#include "store/schema/gaps.h"
 
 bool log_reader_equal(const struct log_reader *one, const struct log_reader *other);
 
@@ -19,13 +17,6 @@ struct gap_row {
     /* A list of struct log_gap, sorted by id. */
     struct codec_list gaps;
     uint64_t last_id;
-};
-
-struct log_cover {
-    struct log_reader reader;
-    struct log_span span;
-    /* When it last grew. */
-    uint64_t noted_at_ms;
 };
 
 /* Without the gaps whose records are deleted. */

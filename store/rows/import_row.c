@@ -13,20 +13,6 @@
 /* The spans that are looked at for one that goes on: a log may have several appliances. */
 #define OPEN_SPANS_MAX 16U
 
-#define NUMBER(tag, member) CODEC_OPTIONAL(struct import_span, tag, member, CODEC_U64, UINT64_MAX)
-
-static const struct codec_field span_fields[] = {
-    CODEC_OPTIONAL(struct import_span, 1, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-    CODEC_OPTIONAL(struct import_span, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    NUMBER(3, first_sequence),
-    NUMBER(4, last_sequence),
-    NUMBER(5, record_count),
-    NUMBER(6, stored_at_ms),
-    NUMBER(7, oldest_ms),
-    NUMBER(8, newest_ms),
-};
-static const struct codec span_codec = CODEC(struct import_span, "import_span", span_fields);
-
 struct import_head {
     uint64_t last;
 };
@@ -55,7 +41,7 @@ uint64_t import_row_last(struct txn *txn)
 bool import_row_get(struct txn *txn, uint64_t number, struct import_span *out)
 {
     uint8_t key[SPAN_KEY_SIZE];
-    return row_get(txn, TABLE_META, span_key(number, key), &span_codec, out);
+    return row_get(txn, TABLE_META, span_key(number, key), &import_span_codec, out);
 }
 
 void import_row_add(struct txn *txn, struct import_span added)
@@ -72,11 +58,11 @@ void import_row_add(struct txn *txn, struct import_span added)
             span.record_count += added.record_count;
             span.oldest_ms = MIN(span.oldest_ms, added.oldest_ms);
             span.newest_ms = MAX(span.newest_ms, added.newest_ms);
-            row_put(txn, TABLE_META, span_key(last - back, key), &span_codec, &span);
+            row_put(txn, TABLE_META, span_key(last - back, key), &import_span_codec, &span);
             return;
         }
     }
-    row_put(txn, TABLE_META, span_key(last + 1, key), &span_codec, &added);
+    row_put(txn, TABLE_META, span_key(last + 1, key), &import_span_codec, &added);
     row_put(txn, TABLE_META, slice_of("import"), &head_codec, &(struct import_head){last + 1});
     if (last >= IMPORT_SPANS_MAX) {
         txn_delete(txn, TABLE_META, span_key(last + 1 - IMPORT_SPANS_MAX, key));

@@ -11,19 +11,6 @@
 #include "entry_row.h"
 #include "rows.h"
 
-static const struct codec_field leftover_fields[] = {
-    CODEC_FIELD(struct registration_leftover, 1, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct registration_leftover, 2, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
-    CODEC_FIELD(struct registration_leftover, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 4, device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 5, tenant, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 6, forgotten_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 7, mark, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 8, cluster_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-};
-const struct codec leftover_codec =
-    CODEC(struct registration_leftover, "leftover", leftover_fields);
-
 struct registration_leftover
 leftover_of(struct txn *txn, const struct registration_view *registration, uint64_t now_ms)
 {

@@ -9,17 +9,12 @@
 #include "db/txn.h"
 #include "store/store.h"
 
-#define LEFTOVER_MARK_SIZE sizeof(uint64_t) /* Big-endian. */
-#define LEFTOVER_MARKS_SIZE_MAX (64 * LEFTOVER_MARK_SIZE)
-
-extern const struct codec leftover_codec;
-
 /* The row for the `leftovers` of a command. */
 #define LEFTOVERS_FIELD(type, tag_)                                                                \
     {                                                                                              \
         .tag = (tag_), .level = REGISTRATION_APPLIANCE_LEVEL, .kind = CODEC_LIST,                  \
         .optional = true, .offset = CODEC_OFFSET(type, leftovers, CODEC_LIST),                     \
-        .limit = STORE_LEFTOVERS_MAX, .of = &leftover_codec, .name = "leftovers"                   \
+        .limit = STORE_LEFTOVERS_MAX, .of = &registration_leftover_codec, .name = "leftovers"      \
     }
 
 struct registration_leftover

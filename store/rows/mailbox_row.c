@@ -9,41 +9,16 @@
 
 #include "store/mailbox_commands.h"
 
-static const struct codec_field place_fields[] = {
-    CODEC_OPTIONAL(struct mailbox_place, 1, url, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 2, ca_pem, CODEC_TEXT, STORE_PEM_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 3, no_proxy, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct mailbox_place, 4, user, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 5, sealed_password, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 6, token_url, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 7, client_id, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 8, scope, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 9, folder, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 10, done_folder, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct mailbox_place, 11, aside_folder, CODEC_TEXT, STORE_MAILBOX_TEXT_SIZE_MAX),
-};
-const struct codec mailbox_place_codec = CODEC(struct mailbox_place, "mailbox_place", place_fields);
-
-static const struct codec_field row_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct mailbox_view, 1, place, CODEC_MESSAGE, 0, &mailbox_place_codec),
-    CODEC_OPTIONAL(struct mailbox_view, 2, generation, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct mailbox_view, 3, matched, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct mailbox_view, 4, not_junk, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct mailbox_view, 5, set_aside, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct mailbox_view, 6, seen, CODEC_U64, UINT64_MAX),
-};
-static const struct codec row_codec = CODEC(struct mailbox_view, "mailbox", row_fields);
-
 void mailbox_row_get(struct txn *txn, struct mailbox_view *out)
 {
-    if (!row_get(txn, TABLE_META, slice_of(row_codec.name), &row_codec, out)) {
+    if (!row_get(txn, TABLE_META, slice_of(mailbox_view_codec.name), &mailbox_view_codec, out)) {
         *out = (struct mailbox_view){0};
     }
 }
 
 void mailbox_row_put(struct txn *txn, const struct mailbox_view *row)
 {
-    row_put(txn, TABLE_META, slice_of(row_codec.name), &row_codec, row);
+    row_put(txn, TABLE_META, slice_of(mailbox_view_codec.name), &mailbox_view_codec, row);
 }
 
 struct seal_purpose mailbox_seal_purpose(void)

@@ -20,8 +20,6 @@ enum mailbox_seen {
     MAILBOX_SET_ASIDE = 2,
 };
 
-extern const struct codec mailbox_place_codec;
-
 /* Zero before it was ever put. */
 void mailbox_row_get(struct txn *txn, struct mailbox_view *out);
 void mailbox_row_put(struct txn *txn, const struct mailbox_view *row);

@@ -10,23 +10,9 @@
 /* A date that is further from all periods is taken for another mistake. */
 #define DISTANCE_MS_MAX (7 * RETENTION_DAY_MS)
 
-static const struct codec_field period_fields[] = {
-    CODEC_OPTIONAL(struct misdated_period, 1, oldest_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct misdated_period, 2, newest_ms, CODEC_U64, UINT64_MAX),
-};
-static const struct codec period_codec =
-    CODEC(struct misdated_period, "misdated_period", period_fields);
-
-static const struct codec_field row_fields[] = {
-    CODEC_NESTED_OPTIONAL(struct misdated, 1, mail, CODEC_LIST, MISDATED_PERIODS_MAX,
-                          &period_codec),
-    CODEC_NESTED_OPTIONAL(struct misdated, 2, web, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
-};
-static const struct codec row_codec = CODEC(struct misdated, "misdated", row_fields);
-
 void misdated_row_get(struct txn *txn, struct misdated *out)
 {
-    if (!row_get(txn, TABLE_META, slice_of("misdated"), &row_codec, out)) {
+    if (!row_get(txn, TABLE_META, slice_of("misdated"), &misdated_codec, out)) {
         *out = (struct misdated){0};
     }
 }
@@ -73,5 +59,5 @@ void misdated_row_add(struct txn *txn, bool is_web, uint64_t time_ms)
         nearest->newest_ms = time_ms;
     }
     list->items = periods;
-    row_put(txn, TABLE_META, slice_of("misdated"), &row_codec, &row);
+    row_put(txn, TABLE_META, slice_of("misdated"), &misdated_codec, &row);
 }

@@ -12,7 +12,6 @@
 #include "big_endian.h"
 
 #define HALF_SIZE (STORE_MOVE_KEY_SIZE / 2)
-#define TEXT_SIZE_MAX STORE_MOVE_TEXT_SIZE_MAX
 
 static const struct move_state_row states[MOVE_STATE_COUNT] = {
     [MOVE_NONE] = {.name = "none"},
@@ -36,45 +35,6 @@ const struct move_state_row *move_state_row(uint64_t state)
     assert(state < MOVE_STATE_COUNT);
     return &states[state];
 }
-
-static const struct codec_field copy_fields[] = {
-    CODEC_FIELD(struct move_copy, 1, mailbox, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_FIELD(struct move_copy, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_FIELD(struct move_copy, 3, mid, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct move_copy, 4, start_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct move_copy, 5, delivered_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct move_copy, 6, is_time_rough, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct move_copy, 7, message_id, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct move_copy, 8, from, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct move_copy, 9, subject, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct move_copy, 10, doubt, CODEC_MESSAGE, 0, &coded_codec),
-};
-const struct codec move_copy_codec = CODEC(struct move_copy, "move_copy", copy_fields);
-
-static const struct codec_field progress_fields[] = {
-    CODEC_OPTIONAL(struct move_progress, 1, state, CODEC_U64, MOVE_STATE_COUNT - 1),
-    CODEC_NESTED_OPTIONAL(struct move_progress, 2, reason, CODEC_MESSAGE, 0, &coded_codec),
-    CODEC_OPTIONAL(struct move_progress, 3, id, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct move_progress, 4, folder_id, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct move_progress, 5, change_key, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct move_progress, 6, try_count, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct move_progress, 7, due_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec move_progress_codec =
-    CODEC(struct move_progress, "move_progress", progress_fields);
-
-static const struct codec_field view_fields[] = {
-    CODEC_FIELD(struct move_view, 1, key, CODEC_BYTES, STORE_MOVE_KEY_SIZE),
-    CODEC_FIELD(struct move_view, 2, revision, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct move_view, 3, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct move_view, 4, request_id, CODEC_BYTES, TEXT_SIZE_MAX),
-    CODEC_FIELD(struct move_view, 5, tenant_id, CODEC_TEXT, TEXT_SIZE_MAX),
-    CODEC_FIELD(struct move_view, 6, asked_ms, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct move_view, 7, copy, CODEC_MESSAGE, 0, &move_copy_codec),
-    CODEC_NESTED(struct move_view, 8, progress, CODEC_MESSAGE, 0, &move_progress_codec),
-    CODEC_OPTIONAL(struct move_view, 9, is_unrecorded, CODEC_BOOL, 1),
-};
-static const struct codec view_codec = CODEC(struct move_view, "move", view_fields);
 
 /* ---- Keys ---- */
 
@@ -196,7 +156,7 @@ bool move_row_get(struct txn *txn, struct slice key, struct move_view *out)
         return false;
     }
     const struct name name = name_of_row(key);
-    return row_get(txn, TABLE_META, slice_of_name(&name), &view_codec, out);
+    return row_get(txn, TABLE_META, slice_of_name(&name), &move_view_codec, out);
 }
 
 static void index_row(struct txn *txn, const struct move_view *row, bool is_added)
@@ -230,7 +190,7 @@ void move_row_replace(struct txn *txn, const struct move_view *before,
         txn_delete(txn, TABLE_META, slice_of_name(&name));
         return;
     }
-    row_put(txn, TABLE_META, slice_of_name(&name), &view_codec, &next);
+    row_put(txn, TABLE_META, slice_of_name(&name), &move_view_codec, &next);
     index_row(txn, &next, true);
 }
 
@@ -267,10 +227,10 @@ static int compare_names(struct slice one, const struct name *other)
     return order != 0 ? order : (int)one.size - (int)other->size;
 }
 
-union move_views move_row_list(struct txn *txn, struct move_query query)
+union list_of_move_view move_row_list(struct txn *txn, struct move_query query)
 {
     const struct range range = range_of(query);
-    union move_views list = {0};
+    union list_of_move_view list = {0};
     struct scan scan;
     scan_open(&scan, txn, TABLE_META);
     for (bool has_row = scan_seek(&scan, slice_of_name(&range.after));

@@ -15,9 +15,6 @@
 #include "db/txn.h"
 #include "store/moves.h"
 
-extern const struct codec move_copy_codec;
-extern const struct codec move_progress_codec;
-
 struct slice move_row_key(const struct move_copy *copy, uint8_t out[STORE_MOVE_KEY_SIZE]);
 
 bool move_row_get(struct txn *txn, struct slice key, struct move_view *out);
@@ -27,6 +24,6 @@ void move_row_replace(struct txn *txn, const struct move_view *before,
                       const struct move_view *after);
 
 struct move_counts move_row_counts(struct txn *txn, uint64_t casebook);
-union move_views move_row_list(struct txn *txn, struct move_query query);
+union list_of_move_view move_row_list(struct txn *txn, struct move_query query);
 
 #endif

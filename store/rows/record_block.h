@@ -20,10 +20,9 @@
 /* Sequences. A rare class of records still fills its blocks within so many. */
 #define BLOCK_SPAN ((uint64_t)4096)
 
-/* Bytes, uncompressed. A block takes no further record once it has the first; the largest record
- * keeps it below the second. */
+/* Bytes, uncompressed. A block of this size takes no further record, so that the largest record
+ * keeps it below BLOCK_SIZE_MAX. */
 #define BLOCK_SIZE_FULL ((size_t)96 << 10U)
-#define BLOCK_SIZE_MAX ((size_t)1 << 20U)
 
 /* The sequence before the first one of this sequence's span. */
 static inline uint64_t block_span_base(uint64_t sequence)

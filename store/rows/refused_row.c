@@ -19,27 +19,13 @@
 #define RECENT_SIZE_MAX (4096 * FINGERPRINT_SIZE)
 #define RECENT_KEY "refused/recent"
 
-#define NUMBER(tag, member)                                                                        \
-    CODEC_OPTIONAL(struct refused_period, tag, member, CODEC_U64, UINT64_MAX)
-
-static const struct codec_field period_fields[] = {
-    CODEC_OPTIONAL(struct refused_period, 1, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-    CODEC_OPTIONAL(struct refused_period, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    NUMBER(3, oldest_ms),
-    NUMBER(4, newest_ms),
-    NUMBER(5, count),
-    NUMBER(6, refused_at_ms),
-};
-static const struct codec period_codec =
-    CODEC(struct refused_period, "refused_period", period_fields);
-
 struct refused_row {
     struct codec_list periods;
 };
 
 static const struct codec_field row_fields[] = {
     CODEC_NESTED_OPTIONAL(struct refused_row, 1, periods, CODEC_LIST, REFUSED_PERIODS_MAX,
-                          &period_codec),
+                          &refused_period_codec),
 };
 static const struct codec row_codec = CODEC(struct refused_row, "refused", row_fields);
 

@@ -40,7 +40,7 @@ static bool read_rows(struct txn *txn, struct sealed_rows *rows)
     (void)directory_row_get(txn, &rows->directory);
     mailbox_row_get(txn, &rows->mailbox);
     tenant_row_get(txn, &rows->tenant);
-    rows->credentials = rows_all(txn, TABLE_CREDENTIAL, &credential_row_codec);
+    rows->credentials = rows_all(txn, TABLE_CREDENTIAL, &credential_view_codec);
     return found && !failed(txn->status);
 }
 
@@ -173,7 +173,8 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
     struct credential_view *credentials = rows.credentials.items;
     for (size_t i = 0; i < rows.credentials.count; i++) {
         credentials[i].key_epoch = key_epoch;
-        row_put(txn, TABLE_CREDENTIAL, credentials[i].name, &credential_row_codec, &credentials[i]);
+        row_put(txn, TABLE_CREDENTIAL, credentials[i].name, &credential_view_codec,
+                &credentials[i]);
     }
     /* A relay's secret is not stored but derived from the key, and so changes with it. */
     bool relay = registration_exists(&rows.registration) &&

@@ -9,8 +9,6 @@
 #include "db/txn.h"
 #include "store/tenant.h"
 
-extern const struct codec tenant_proof_codec;
-
 /* Zero before it was ever put. */
 void tenant_row_get(struct txn *txn, struct tenant_view *out);
 void tenant_row_put(struct txn *txn, const struct tenant_view *row);

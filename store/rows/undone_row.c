@@ -10,16 +10,6 @@
 
 #include "big_endian.h"
 
-#define NUMBER(tag, member)                                                                        \
-    CODEC_OPTIONAL(struct undone_message, tag, member, CODEC_U64, UINT64_MAX)
-
-static const struct codec_field message_fields[] = {
-    NUMBER(1, start_ms),
-    NUMBER(2, last_ms),
-    NUMBER(3, number),
-};
-static const struct codec message_codec = CODEC(struct undone_message, "undone", message_fields);
-
 static const char head_key[] = "undone";
 static const char message_prefix[] = "undone/message/";
 static const char order_prefix[] = "undone/order/";
@@ -50,7 +40,8 @@ static struct slice order_key(uint64_t number, uint8_t storage[ORDER_KEY_SIZE])
 static struct undone_message get(struct txn *txn, struct slice key)
 {
     struct undone_message row;
-    return row_get(txn, TABLE_META, key, &message_codec, &row) ? row : (struct undone_message){0};
+    return row_get(txn, TABLE_META, key, &undone_message_codec, &row) ? row
+                                                                      : (struct undone_message){0};
 }
 
 struct undone_message undone_row_get(struct txn *txn, uint64_t kind, struct slice serial,
@@ -95,9 +86,9 @@ void undone_row_add(struct txn *txn, const struct record_row *record)
         message.last_ms = MAX(message.last_ms, before.last_ms);
     }
     head.last_ms = MAX(head.last_ms, message.last_ms);
-    row_put(txn, TABLE_META, key, &message_codec, &message);
+    row_put(txn, TABLE_META, key, &undone_message_codec, &message);
     txn_put(txn, TABLE_META, order_key(head.number, order), key);
-    row_put(txn, TABLE_META, slice_of(head_key), &message_codec, &head);
+    row_put(txn, TABLE_META, slice_of(head_key), &undone_message_codec, &head);
     if (head.number > UNDONE_RECORDS_MAX) {
         forget(txn, head.number - UNDONE_RECORDS_MAX);
     }

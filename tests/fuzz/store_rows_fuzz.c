@@ -34,9 +34,9 @@ static struct slice make_value(struct fuzz_input *input, enum table table, struc
 {
     static const struct codec *const codecs[TABLE_COUNT] = {
         [TABLE_MEMBER] = &member_codec,
-        [TABLE_JOIN_TOKEN] = &join_token_row_codec,
-        [TABLE_CREDENTIAL] = &credential_row_codec,
-        [TABLE_OPERATOR] = &operator_row_codec,
+        [TABLE_JOIN_TOKEN] = &join_token_view_codec,
+        [TABLE_CREDENTIAL] = &credential_view_codec,
+        [TABLE_OPERATOR] = &operator_view_codec,
         [TABLE_DEAD_LETTER] = &dead_letter_row_codec,
     };
     const struct codec *codec = codecs[table];

@@ -65,6 +65,8 @@ function check_own(file, header, where,    library, room, part, count) {
         }
     } else if (part[1] == "catalogue") {
         return # Generated, and part of base.
+    } else if (part[2] == "schema" && index(" " uses[library] " ", " " part[1] " ") > 0) {
+        return # Generated. These types are below every room of their library.
     } else if (part[1] in uses) {
         if (index(" " uses[library] " ", " " part[1] " ") == 0) {
             complain(library " knows nothing of " part[1], where)

@@ -2,7 +2,9 @@
  * Structs on the wire, as msgpack maps.
  *
  * A message is described once, by a table of its fields; encoding, decoding, limits, the
- * round-trip test, the fuzz dictionary and the protocol page all read that table.
+ * round-trip test, the fuzz dictionary and the protocol page all read that table. The build makes
+ * most tables and their structs from schema files (base/schema/README.md). The macros at the end
+ * are for the rest, such as a struct that only one source file knows.
  *
  * One table serves three dialects:
  *   CODEC_TAGS   log entries and stored values. Keys are the fields' numbers. Decoding is strict:
@@ -75,10 +77,15 @@ struct codec_field {
     uint8_t level; /* The feature level that added it, for codec_encode_at(); or 0. */
     enum codec_kind kind;
     bool optional;
-    size_t offset; /* Of the member in its struct. */
+    bool may_be_none; /* UINT64_MAX stands for an unknown number, and no bytes for no word. */
+    size_t offset;    /* Of the member in its struct. */
     uint64_t limit;
     const struct codec *of; /* CODEC_MESSAGE and CODEC_LIST only. */
     const char *name;       /* The wire's name in CODEC_NAMES. */
+    /* These are only for the reference and for clients' types, and may be NULL. `words` ends with
+     * NULL. Any other text decodes too, because a later release may add a word. */
+    const char *const *words;
+    const char *meaning;
 };
 
 #define CODEC_FIELDS_MAX 64 /* Per message: the decoder has a bit for each. */
@@ -87,7 +94,8 @@ struct codec {
     const char *name;
     size_t size; /* Of the struct. */
     const struct codec_field *fields;
-    size_t field_count; /* At most CODEC_FIELDS_MAX. */
+    size_t field_count;  /* At most CODEC_FIELDS_MAX. */
+    const char *meaning; /* For the reference; may be NULL. */
 };
 
 /* clang-format off */

@@ -43,6 +43,7 @@ struct coded_value {
     uint64_t at_ms;
     struct slice code; /* Of a cause, unless its words are another program's. */
 };
+CODEC_LIST_OF(list_of_coded_value, struct coded_value);
 extern const struct codec coded_value_codec;
 
 /* Zero-initialised says nothing. */
@@ -51,6 +52,7 @@ struct coded {
     struct codec_list values; /* coded_value */
     struct slice text;        /* In English, with times in UTC. What helps follows a newline. */
 };
+CODEC_LIST_OF(list_of_coded, struct coded);
 extern const struct codec coded_codec;
 
 /* ---- Drafts, for the generated macros ---- */

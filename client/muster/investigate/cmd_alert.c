@@ -324,7 +324,7 @@ static int run_alert_done(struct cli *cli)
         }
     }
     if (cli->argument_count > 1 || params.verdict.size > 0) {
-        params.alerts = (union alert_numbers){.items = numbers, .count = cli->argument_count};
+        params.alerts = (union list_of_rpc_alert_number){.items = numbers, .count = cli->argument_count};
     } else {
         params.number = numbers[0].number;
     }

@@ -138,8 +138,8 @@ static struct slice name_copy(struct cli *cli, const struct rpc_held_copy *copy)
 static struct codec_list list_items(struct cli *cli, const struct contain_choice *choice,
                                     struct codec_list actions)
 {
-    const union decided_rows blocks = choice->decision.blocks;
-    const union decided_rows copies = choice->decision.copies;
+    const union list_of_rpc_decided_row blocks = choice->decision.blocks;
+    const union list_of_rpc_decided_row copies = choice->decision.copies;
     const struct rpc_pivot_answer *answers = actions.items;
     struct contain_item *items =
         arena_alloc(&cli->arena, blocks.count + copies.count, sizeof *items);

@@ -124,7 +124,7 @@ static int read_all(struct cli *cli, struct slice casebook, struct rpc_removal *
     return exit_code;
 }
 
-static int print_copies(struct cli *cli, union mailbox_copies copies)
+static int print_copies(struct cli *cli, union list_of_rpc_mailbox_copy copies)
 {
     /* A column is a field of its own, and the detail's text is not. */
     static const struct codec_field fields[] = {

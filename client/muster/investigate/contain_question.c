@@ -81,7 +81,8 @@ static void toggle_row(struct cli *cli, struct contain_choice *choice, struct ro
         contain_choice_toggle_removal(cli, choice);
         return;
     }
-    const union decided_rows rows = row.kind == ROW_BLOCK ? decision->blocks : decision->copies;
+    const union list_of_rpc_decided_row rows =
+        row.kind == ROW_BLOCK ? decision->blocks : decision->copies;
     const bool is_on = row.kind == ROW_GROUP ? decision->groups.items[row.index].ticked
                                              : rows.items[row.index].ticked;
     /* A failure is explained, and leaves the ticks as they are shown next. */

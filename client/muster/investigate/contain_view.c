@@ -146,7 +146,7 @@ static size_t count_alike(const struct contain_choice *choice, struct slice grou
 static void print_exceptions(struct cli *cli, const struct contain_choice *choice,
                              struct slice group)
 {
-    const union decided_rows rows = choice->decision.copies;
+    const union list_of_rpc_decided_row rows = choice->decision.copies;
     for (size_t i = 0; i < rows.count; i++) {
         const struct slice detail = rows.items[i].detail.text;
         if (detail.size > 0 && slice_equal(containment_find_copy(&choice->plan, i)->group, group) &&
@@ -211,7 +211,7 @@ static void print_delivered(struct cli *cli, const struct rpc_group_mailboxes *g
 
 static void print_removal(struct cli *cli, const struct contain_choice *choice)
 {
-    const union group_mailboxes groups = choice->plan.mailboxes.groups;
+    const union list_of_rpc_group_mailboxes groups = choice->plan.mailboxes.groups;
     const uint64_t count = choice->decision.removable_count;
     if (count == 0) {
         return;

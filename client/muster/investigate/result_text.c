@@ -64,7 +64,7 @@ static struct slice remark_text(struct cli *cli, const struct coded *remark)
 }
 
 struct slice result_text(struct cli *cli, const struct coded *what, const struct coded *why,
-                         union coded_list remarks)
+                         union list_of_coded remarks)
 {
     struct slice text = record_text(cli, "%.*s%s%.*s.", SLICE_ARG(what->text),
                                     why->text.size > 0 ? ": " : "", SLICE_ARG(why->text));

@@ -14,7 +14,7 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
 
 /* "Held for ann@example.com in the quarantine Policy: the filter Bad_Links matched." */
 struct slice result_text(struct cli *cli, const struct coded *what, const struct coded *why,
-                         union coded_list remarks);
+                         union list_of_coded remarks);
 
 /* What became of the whole message, for a list or a heading. */
 struct slice result_word(const struct cli *cli, const struct rpc_record *row);

@@ -169,7 +169,7 @@
 #define FACT_TYPE_NUMBER(largest) uint64_t
 #define FACT_TYPE_TEXT(size) struct slice
 #define FACT_TYPE_TEXTS(count, size) union codec_texts
-#define FACT_TYPE_LIST(of, count) union of##_list
+#define FACT_TYPE_LIST(of, count) union list_of_##of
 #define FACT_TYPE_STRUCT(of) struct of
 #define FACT_MEMBER(tag, member, shape, ...) FACT_TYPE_##shape member;
 

@@ -13,6 +13,7 @@
 #define PROTOCOL_INDICATORS_H
 
 #include "protocol/protocol.h"
+#include "protocol/schema/indicators.h"
 
 /* Different ones in a list; the terminal and the page refuse more. A link may be looked up in two forms. */
 #define INDICATORS_MAX 20000
@@ -32,52 +33,6 @@
 /* The publisher does not want alerts for a value: MISP's to_ids is off, or STIX's valid_until has passed. */
 #define INDICATOR_MARK_UNFLAGGED "unflagged"
 #define INDICATOR_MARK_EXPIRED "expired"
-
-struct rpc_indicator_query {
-    struct slice text;
-    /* The list goes on after this part. */
-    bool more;
-    /* That of the answer before; 0 at the beginning of a list. */
-    uint64_t layout;
-    /* Both included; 0: no bound. */
-    uint64_t since_ms;
-    uint64_t until_ms;
-    /* Instead of `text`: STIX 2 or MISP in JSON. */
-    struct slice document;
-};
-extern const struct codec rpc_indicator_query_codec;
-
-struct rpc_indicator_row {
-    /* ip, ipv6, network, domain, url, sha256 or email; and the value in its one form. */
-    struct slice type;
-    struct slice value;
-    /* One of INDICATOR_MARK_*, or empty. */
-    struct slice mark;
-    /* The text of the search that was counted. */
-    struct slice query;
-    /* Mail, and web requests. */
-    uint64_t messages;
-    uint64_t requests;
-    /* Connections to a link's host that were not decrypted. They are no hits. */
-    uint64_t connections;
-    uint64_t last_seen_ms;
-    /* The time ran out, or the archive did not answer: there may be more. */
-    bool at_least;
-};
-extern const struct codec rpc_indicator_row_codec;
-
-struct rpc_indicator_hits {
-    /* Of struct rpc_indicator_row, in the order of the text. One may come twice. */
-    struct codec_list rows;
-    /* Lines or cells without an indicator that can be searched for, and the first of them as texts. */
-    uint64_t unread_count;
-    struct codec_list unread;
-    /* The end of the text, which was not looked at. */
-    struct slice rest;
-    uint64_t layout;
-    struct rpc_freshness freshness;
-};
-extern const struct codec rpc_indicator_hits_codec;
 
 /* ---- Reading a list ---- */
 

@@ -9,19 +9,10 @@
 #define PROTOCOL_NOTE_LIST_H
 
 #include "base/coded.h"
+#include "protocol/schema/common.h"
 
 /* A full list takes no more. */
 #define RPC_NOTES_MAX 64
-
-struct rpc_note {
-    /* These three are those of struct coded. */
-    struct slice code;
-    struct codec_list values;
-    struct slice text;
-    /* The answer lacks something that exists, and must not be used as a whole list. */
-    bool incomplete;
-};
-extern const struct codec rpc_note_codec;
 
 /* Add a note, which then lies in `arena`. A list has each code once; see note_list_merge(). */
 void note_list_add(struct codec_list *notes, struct arena *arena, const struct coded_draft *draft);

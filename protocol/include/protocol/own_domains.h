@@ -11,34 +11,11 @@
 #define PROTOCOL_OWN_DOMAINS_H
 
 #include "protocol/protocol.h"
+#include "protocol/schema/own_domains.h"
 
 /* That may be set, and that may be learnt. */
 #define RPC_OWN_DOMAINS_SET_MAX 100
 #define RPC_OWN_DOMAINS_LEARNT_MAX 200
-
-struct rpc_domain_names {
-    /* Texts. */
-    struct codec_list domains;
-};
-extern const struct codec rpc_domain_names_codec;
-
-struct rpc_own_domain {
-    struct slice domain;
-    /* An administrator has named it. */
-    bool set;
-    /* Of the sampled messages, so many were delivered to it. */
-    uint64_t messages;
-};
-extern const struct codec rpc_own_domain_codec;
-
-struct rpc_own_domains {
-    /* Of struct rpc_own_domain. */
-    struct codec_list domains;
-    /* The newest delivered incoming messages, from which the domains were learnt. */
-    uint64_t sampled;
-    struct rpc_freshness freshness;
-};
-extern const struct codec rpc_own_domains_codec;
 
 /* The own domain that a domain is, or lies below or above; for a URL, the same of its host. NULL if
  * there is none, and for other types. */

@@ -32,6 +32,7 @@
 #include "base/status.h"
 #include "protocol/fact_table.h"
 #include "protocol/key_table.h"
+#include "protocol/schema/record_parts.h"
 
 /* On the wire and in the store for ever: never renumbered. */
 enum record_kind {
@@ -124,15 +125,7 @@ struct slice record_address_domain(struct slice address);
 /* Whether the name is that domain or lies below it, ignoring ASCII case. */
 bool record_is_in_domain(struct slice name, struct slice domain);
 
-/* One observable, in the words of the cloud's data model. */
-struct record_observable {
-    struct slice type;  /* "ip", "ipv6", "domain", "url" or "sha256". */
-    struct slice value; /* record_key_as_logged() in a record. */
-    bool internal;      /* An address of no meaning outside: shown, never asked about. */
-};
-
 #define RECORD_OBSERVABLES_MAX 64
-extern const struct codec record_observable_codec;
 
 struct record_key {
     enum record_key_kind kind;
@@ -217,22 +210,6 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
 #define MESSAGE_SUBJECT_SIZE_MAX 1024 /* Bytes; the title limit of the cloud. */
 #define MESSAGE_TEXT_SIZE_MAX 256     /* A verdict, a response, a policy, a file name. */
 
-struct message_attachment {
-    struct slice name;   /* Empty if only the digest was seen. */
-    struct slice sha256; /* 64 lower-case digits, or empty. */
-};
-
-/* What became of the message for one recipient, or for all of them. */
-struct message_outcome {
-    uint64_t rid;             /* The appliance's number of the recipient in the message; 0 is the
-                                 first, and stands for none if it was rejected. */
-    struct slice recipient;   /* As logged; empty if only the number was seen, or for all. */
-    struct slice disposition; /* message_disposition_name(), never "partial". */
-    struct slice response;    /* What the other side said, or why. */
-    uint64_t at_ms;           /* UTC, of the line that says so. */
-    struct slice host;        /* Address that it was given to. */
-};
-
 /* The verdict that stands for remediations for which a feed had no room. */
 #define MESSAGE_REMEDIATIONS_CUT "Mailbox remediation: further actions are not listed"
 
@@ -243,64 +220,11 @@ struct message_outcome {
 #define ROSTER_SIZE_MAX ((size_t)127 << 10)
 #define ROSTER_SPELLED_SIZE_MAX ((size_t)200 << 10)
 
-struct message_delivery {
-    uint64_t dcid;         /* 0 if the line did not name one. */
-    struct slice address;  /* Of the host it was given to; empty if not seen. */
-    struct slice response; /* What that host said; empty if not seen. */
-};
-
-struct message_relation {
-    struct slice relation; /* "split_into", "split_from", "generated_from",
-                              "rewritten_as", "rewritten_from", "handed_to" or "handed_by". */
-    uint64_t mid;          /* The other message. */
-    struct slice reason;   /* As logged; may be empty. */
-    /* Since level 7, and only of the last two relations: the other message's appliance. See record_route.h. */
-    struct slice serial;
-};
-
-/* An address that the gateway has replaced by others: see record_alias.h. */
-struct message_alias {
-    struct slice address;
-    union codec_texts members;
-};
 #define MESSAGE_ALIASES_MAX 32
 
-/* The message entered or left a quarantine. */
-struct quarantine_event {
-    uint64_t at_ms;      /* UTC. */
-    struct slice action; /* "quarantined", "released" or "deleted". */
-    struct slice text;   /* Which quarantine, and why. */
-};
 #define MESSAGE_QUARANTINE_EVENTS_MAX 16
 
-/* A release or deletion by muster itself: see record_action.h. */
-struct message_action {
-    /* When it was asked for. */
-    uint64_t at_ms;
-    /* "released" or "deleted". */
-    struct slice action;
-    struct slice quarantine;
-    /* As in the audit log. */
-    struct slice by;
-    /* `case` on the wire: the id of the case with which it is filed, or empty. */
-    struct slice casebook;
-    /* Texts. Empty unless the quarantine's copy was for only some of the message's recipients. */
-    struct codec_list recipients;
-    /* Only in answers: the time of the quarantine event that confirms it, or 0. */
-    uint64_t logged_ms;
-    /* Since level 6. The copy may have been for only some recipients, but the quarantine did not tell for which. */
-    bool recipients_unknown;
-};
-extern const struct codec message_action_codec;
 #define MESSAGE_ACTIONS_MAX MESSAGE_RECIPIENTS_MAX
-
-/* An analyst's judgement: see record_judgement.h. With neither number, it withdraws an earlier one. */
-struct message_judgement {
-    uint64_t at_ms;
-    /* `case` on the wire. */
-    uint64_t casebook;
-    uint64_t alert;
-};
 
 /* What only a web request has. fact_table.h lists the members. */
 struct proxy_request {
@@ -309,16 +233,6 @@ struct proxy_request {
 #define REQUEST_CONTENT_PICTURE "picture"
 #define REQUEST_CONTENT_OTHER "other"
 #define REQUEST_CONTENT_LEVEL 7
-
-CODEC_LIST_OF(message_attachment_list, struct message_attachment);
-CODEC_LIST_OF(message_delivery_list, struct message_delivery);
-CODEC_LIST_OF(message_relation_list, struct message_relation);
-CODEC_LIST_OF(record_observable_list, struct record_observable);
-CODEC_LIST_OF(message_judgement_list, struct message_judgement);
-CODEC_LIST_OF(message_outcome_list, struct message_outcome);
-CODEC_LIST_OF(quarantine_event_list, struct quarantine_event);
-CODEC_LIST_OF(message_alias_list, struct message_alias);
-CODEC_LIST_OF(message_action_list, struct message_action);
 
 /*
  * One tracked message. Texts are UTF-8 without NUL (bytes that are not are replaced by U+FFFD when
@@ -336,10 +250,6 @@ struct message_record {
 
 extern const struct codec message_record_codec;
 extern const struct codec message_view_codec; /* The same, with only the user of `request`. */
-extern const struct codec message_attachment_codec;
-extern const struct codec message_delivery_codec;
-extern const struct codec message_relation_codec;
-extern const struct codec message_outcome_codec;
 
 /* What became of a message. */
 enum message_disposition {

@@ -16,10 +16,10 @@
 #include "protocol/record.h"
 
 /* A bit for each item of the list that leads to the address. */
-uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice address);
+uint64_t message_aliases_reaching(union list_of_message_alias aliases, struct slice address);
 
 /* Give the copy those aliases of its original that lead to its recipients. New lists lie in `arena`. */
-void message_aliases_inherit(struct message_record *copy, union message_alias_list aliases,
+void message_aliases_inherit(struct message_record *copy, union list_of_message_alias aliases,
                              struct arena *arena);
 
 #endif

@@ -52,8 +52,8 @@ bool message_has_passed(const struct message_record *record, struct slice serial
 
 /* The record's observables, but for the addresses of the site's own earlier gateways. Each gateway has logged the one
  * before it as the sending host, and merging takes nothing away. */
-union record_observable_list message_outside_observables(const struct message_record *record,
-                                                         struct arena *arena);
+union list_of_record_observable message_outside_observables(const struct message_record *record,
+                                                            struct arena *arena);
 
 /* The MID in a host's answer, if that is a gateway's: "ok:  Message 7 accepted". Otherwise 0. */
 uint64_t message_accepted_mid(struct slice response);

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "base/codec.h"
+#include "store/schema/alerts.h"
 
 /* Beyond a limit the oldest alert that is done is deleted. Anybody can cause the two kinds that come from the mailbox,
  * so each has a limit of its own. */
@@ -65,51 +66,6 @@ enum alert_scope {
     ALERT_SCOPE_KIND = 2,
 };
 
-/* Messages that belong to one thing that happened. `kind`, `watch` and `search` say to which. */
-struct alert_finding {
-    uint64_t kind;
-    struct slice watch;
-    /* The text of a search that finds the messages, which began from `first_ms` to `last_ms`. */
-    struct slice search;
-    uint64_t first_ms;
-    uint64_t last_ms;
-    /* May be 0 if known messages have reached more people. */
-    uint64_t count;
-    /* Texts: those who were reached if `has_reached`, else those who would have been. */
-    struct codec_list people;
-    bool has_more_people;
-    bool has_reached;
-    /* The file's name, the indicator or the account. */
-    struct slice value;
-    /* Of the first message that reached somebody, or else the first: the threat, the subject or the host. */
-    struct slice detail;
-    /* The case that the watch follows; 0: none. */
-    uint64_t casebook;
-    /* It is no reason for an alert of its own. */
-    bool only_adds;
-    /* The account was judged by a part of its earlier mail, or a watched Reply-To by its domain. */
-    bool is_guess;
-    /* Of the first record that it was found in. */
-    uint64_t sequence;
-    /* Of malware: the envelope sender of the first message. */
-    struct slice sender;
-    uint64_t scope; /* enum alert_scope */
-};
-
-/* The records after `after`, up to `through`, have these findings. Overtaken unless the mark is at `after`. */
-struct alerts_raise {
-    uint64_t after;
-    uint64_t through;
-    struct codec_list findings; /* struct alert_finding */
-};
-
-/* Changes nothing if the alert is done already. */
-struct alert_close {
-    uint64_t alert;
-    /* From level 6 on. */
-    struct slice note;
-};
-
 /* What an analyst has made of an alert's mail. Stored: never renumbered. */
 enum alert_verdict {
     ALERT_VERDICT_NONE = 0,
@@ -120,75 +76,12 @@ enum alert_verdict {
 
 #define STORE_CLOSED_ALERTS_MAX 128
 
-struct closed_alert {
-    uint64_t number;
-};
-
-/* From level 8 on. Skips the alerts that are done or gone, and the requests for a release. */
-struct alerts_close {
-    struct codec_list alerts; /* struct closed_alert */
-    /* Without one, an alert keeps the verdict that it has. */
-    uint64_t verdict;
-    struct slice note;
-    /* The case whose containment gives the verdict, or 0. */
-    uint64_t casebook;
-};
-
-/* Changes nothing if the alert is open. Refused for a request, unless it was declined and there is room for it. */
-struct alert_reopen {
-    uint64_t alert;
-};
-
 /* Stored: never renumbered. */
 enum release_outcome {
     RELEASE_HELD = 0,
     RELEASE_RELEASED = 1,
     RELEASE_DELETED = 2,
     RELEASE_EXPIRED = 3,
-};
-
-/* Raises an alert, unless one asks for the same and its message is still held. */
-struct release_ask {
-    /* These four say what is asked for. A gateway may use a MID again. */
-    struct slice serial;
-    uint64_t mid;
-    uint64_t start_ms;
-    struct slice recipient;
-
-    struct slice sender;
-    struct slice subject;
-    struct slice quarantine;
-    /* The text of a search that finds the message. */
-    struct slice search;
-    /* For the operators. */
-    struct slice note;
-};
-
-/* As alert_close, under its own name in the audit. */
-struct release_decline {
-    uint64_t alert;
-    /* The help desk reads it. */
-    struct slice note;
-};
-
-/* The message of a request has left the quarantine. This also overrules a refusal to release it. */
-struct release_settle {
-    uint64_t alert;
-    uint64_t outcome;
-    /* Empty unless it was done with muster. */
-    struct slice by;
-};
-
-/* Exactly one of `search`, `indicators` and `casebook`. Refused if the name is taken, or at a limit. */
-struct watch_add {
-    struct slice name;
-    struct slice search;
-    struct codec_list indicators; /* struct observable */
-    uint64_t casebook;
-};
-
-struct watch_remove {
-    struct slice name;
 };
 
 #endif

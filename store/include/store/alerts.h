@@ -8,77 +8,8 @@
 
 #include "store/alert_commands.h"
 #include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
 #include "store/store.h"
-
-/* What only an ALERT_RELEASE has. The finding has the message's time, sender (`value`) and subject (`detail`). */
-struct release_view {
-    struct slice serial;
-    uint64_t mid;
-    struct slice recipient;
-    struct slice quarantine;
-    struct slice note;
-    struct slice asked_by;
-    /* enum release_outcome. An alert that is done while its message is held was declined. If it has no
-     * `done_by`, its state is unknown: it ended because the message is no longer stored. */
-    uint64_t outcome;
-};
-
-struct alert_comment {
-    struct slice reporter;
-    struct slice text;
-};
-
-struct alert_view {
-    uint64_t number;
-    /* The sum of its findings. */
-    struct alert_finding finding;
-    uint64_t raised_ms;
-    uint64_t changed_ms;
-    /* 0: it is open. */
-    uint64_t done_ms;
-    struct slice done_by;
-    /* What `done_by` wrote when closing it. */
-    struct slice done_note;
-    struct release_view release;
-    /* Only an alert from the mailbox has these. Its finding's people are the first reporters. */
-    uint64_t reports;
-    uint64_t reporters;
-    struct report_facts facts;
-    bool has_mails;
-    /* So many of `reports` are not by a recipient of the email. Texts: the first of their senders. */
-    uint64_t unconfirmed;
-    struct codec_list unconfirmed_by;
-    /* enum alert_verdict. alert_reopen withdraws it, but a report that reopens the alert does not. */
-    uint64_t verdict;
-    /* Of struct alert_comment, in the order of their reports. */
-    struct codec_list comments;
-    /* The case whose containment has given the verdict, or 0. */
-    uint64_t contained_in;
-};
-
-struct alert_counters {
-    /* The records up to this sequence have raised their alerts. */
-    uint64_t mark;
-    uint64_t last_number;
-    uint64_t open;
-    /* Open alerts that were deleted at a limit, below ALERT_SCOPE_LEVEL. */
-    uint64_t dropped;
-    /* Rises when an alert is raised, grows or is done. */
-    uint64_t changes;
-    /* Of the records. Not stored: store_alert_counters() adds it. */
-    uint64_t last_sequence;
-};
-
-struct watch_view {
-    struct slice name;
-    struct slice search;
-    uint64_t indicator_count;
-    uint64_t casebook;
-    /* It is about the records after this sequence. */
-    uint64_t after;
-    uint64_t created_ms;
-    struct slice created_by;
-};
 
 static inline bool alert_is_from_mailbox(const struct alert_view *alert)
 {

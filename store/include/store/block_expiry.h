@@ -12,26 +12,11 @@
 #ifndef STORE_BLOCK_EXPIRY_H
 #define STORE_BLOCK_EXPIRY_H
 
+#include "store/schema/actions.h"
 #include "store/store.h"
 
 #define STORE_EXPIRIES_LEVEL 5
 #define STORE_EXPIRIES_MAX 20000
-
-struct block_expiry {
-    /* These four are those of struct remedy_ask. */
-    struct slice term_id;
-    struct slice type;
-    struct slice value;
-    uint64_t expires_ms;
-    /* The number of the action that set it. */
-    uint64_t listing;
-    /* The last case that listed it, or 0. Its removal is filed there. */
-    uint64_t casebook;
-    /* Of the next attempt to unlist it. */
-    uint64_t due_ms;
-    /* The last failure to unlist it; zero if there was none. */
-    struct remedy_outcome failure;
-};
 
 /* STATUS_NOT_FOUND from all three: that of a term, the one that is due first, and one whose removal has failed. */
 MUST_USE struct status store_block_expiry(struct store *store, struct arena *arena,

@@ -4,8 +4,8 @@
  *   type    its constant in enum command_type
  *   number  of the type, on the wire and in the log for ever: from 1 to 255, never renumbered, never
  *           reused. There are gaps: each group of commands below has a range to grow in.
- *   name    of its struct (command.h), its table NAME_fields and the function apply_NAME() that
- *           carries it out (both in apply_*.c); and what the audit calls it
+ *   name    of its message (store/schema) and of the function apply_NAME() that carries it out (apply_*.c);
+ *           and what the audit calls it
  *   level   of the clusters from which on it may be used: of a new command the number that STORE_LEVEL
  *           has now
  *   read    the precondition: how apply makes sure that what the command was worked out from still

@@ -12,24 +12,12 @@
 
 #include "base/codec.h"
 #include "base/status.h"
+#include "store/schema/records.h"
 
 struct store;
 
 /* Blocks in one command: some milliseconds of work. */
 #define STORE_COMPRESS_BLOCKS_MAX 32
-
-struct compressed_block {
-    /* One frame of zstd (store/rows/record_block.h). */
-    struct slice frame;
-};
-
-/* Replace plain records by blocks. A block is left out unless each of its records is stored plain,
- * byte for byte, with its final keys, and is indexed and not trimmed. The outcome's value counts the
- * records that were replaced. */
-struct records_compress {
-    /* Of struct compressed_block. */
-    struct codec_list blocks;
-};
 
 /* How far a leader has looked for plain records. Zero begins with the oldest. */
 struct compress_position {

@@ -7,14 +7,8 @@
 #define STORE_DELETION_VIEW_H
 
 #include "store/retention_class.h"
+#include "store/schema/deletion.h"
 #include "store/store.h"
-
-/* The last deletion_confirm of one kind, and its actor. Zero if there was none. */
-struct confirmation {
-    /* For a limit, `record_count` falls as the records go. */
-    struct deletion_confirm figures;
-    struct slice actor;
-};
 
 struct deletion_view {
     struct limits_set limits;
@@ -54,23 +48,6 @@ MUST_USE struct status store_oldest_in_tail(struct store *store,
 
 /* Lines that the deletion log keeps: 15 years of one a day for each class. */
 #define DELETION_LINES_MAX 16384U
-
-/* What was deleted of one class on one day (UTC), for one reason and on one person's word. */
-struct deletion_line {
-    uint64_t number;
-    uint64_t began_ms;
-    uint64_t ended_ms;
-    uint64_t reason;
-    uint64_t retention_class;
-    uint64_t message_count;
-    uint64_t record_count;
-    /* Of the records, those that an enabled export had not sent. */
-    uint64_t unexported_count;
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-    /* Empty if muster deleted them by itself. */
-    struct slice confirmed_by;
-};
 
 /* The lines below `before` (0: all), the newest first: a list of struct deletion_line. */
 MUST_USE struct status store_deletion_log(struct store *store, struct arena *arena, uint64_t before,

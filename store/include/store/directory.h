@@ -6,14 +6,9 @@
 #ifndef STORE_DIRECTORY_H
 #define STORE_DIRECTORY_H
 
+#include "store/schema/directory.h"
 #include "store/seal.h"
 #include "store/store.h"
-
-struct directory_view {
-    struct directory_place place;
-    /* Rises with each directory_enable. */
-    uint64_t generation;
-};
 
 /* STATUS_NOT_FOUND while no directory is enabled. */
 MUST_USE struct status store_directory(struct store *store, struct arena *arena,

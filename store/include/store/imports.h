@@ -21,6 +21,7 @@
 #ifndef STORE_IMPORTS_H
 #define STORE_IMPORTS_H
 
+#include "store/schema/imports.h"
 #include "store/store.h"
 
 /* Beyond it the oldest span is forgotten. A batch needs a span only if other records were stored since the last. */
@@ -34,41 +35,6 @@
 
 /* Of mail, and of web requests. Beyond it, the two that were noted first become one. */
 #define REFUSED_PERIODS_MAX 64U
-
-/* All records of the appliance among these sequences are the import's. Bounds are included. */
-struct import_span {
-    struct slice run;
-    struct slice serial;
-    uint64_t first_sequence;
-    uint64_t last_sequence;
-    /* 0: no span, but the mark that the import was undone. With an empty serial, all of it was. */
-    uint64_t record_count;
-    uint64_t stored_at_ms;
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-};
-
-struct refused_period {
-    /* Either is empty if there were several. */
-    struct slice run;
-    struct slice serial;
-    /* Both are included. */
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-    /* At least so many records are still missing. */
-    uint64_t count;
-    /* Of the last refusal. */
-    uint64_t refused_at_ms;
-};
-
-/* The last message with some kind, serial and id that was undone. */
-struct undone_message {
-    uint64_t start_ms;
-    /* Its highest revision; 0 if there is no such message. */
-    uint64_t last_ms;
-    /* Counts the undone records, from 1. */
-    uint64_t number;
-};
 
 /* For the thread that applies. Of the query, only `kind`, `serial` and `id` count. */
 MUST_USE struct status store_undone(struct store *store, struct arena *arena,

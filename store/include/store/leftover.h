@@ -26,25 +26,12 @@
 #define STORE_LEFTOVER_H
 
 #include "base/codec.h"
+#include "store/schema/registration.h"
 
 struct store;
 
 #define STORE_LEFTOVERS_MAX 16        /* Beyond it the oldest is dropped. */
 #define STORE_LEFTOVERS_SIZE_MAX 8192 /* Bytes, when they are packed. */
-
-/* The first fields are those that the registration had. */
-struct registration_leftover {
-    struct slice through;
-    struct slice region;
-    struct slice serial;
-    struct slice device_id;
-    struct slice tenant;
-    uint64_t forgotten_ms;
-    /* Tells registrations apart. 0 if it was forgotten below REGISTRATION_APPLIANCE_LEVEL. */
-    uint64_t mark;
-    /* Of the cluster that made it. In a state, empty if that is the state's own. */
-    struct slice cluster_id;
-};
 
 /* Append all registrations that this state knows of: its leftovers, those seen at appliances, and its own. With `serial`,
  * only those on that machine. If there are none, nothing is appended. */

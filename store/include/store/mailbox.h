@@ -8,21 +8,9 @@
 
 #include "store/alerts.h"
 #include "store/mailbox_commands.h"
+#include "store/schema/mailbox.h"
 #include "store/seal.h"
 #include "store/store.h"
-
-struct mailbox_view {
-    /* The URL is empty while no mailbox is enabled. */
-    struct mailbox_place place;
-    /* Rises with each change of the place. */
-    uint64_t generation;
-    /* All reports so far, by what became of them. */
-    uint64_t matched;
-    uint64_t not_junk;
-    uint64_t set_aside;
-    /* The digests that were ever remembered. */
-    uint64_t seen;
-};
 
 struct seal_purpose mailbox_seal_purpose(void);
 

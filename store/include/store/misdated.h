@@ -15,22 +15,11 @@
 #ifndef STORE_MISDATED_H
 #define STORE_MISDATED_H
 
+#include "store/schema/deletion.h"
 #include "store/store.h"
 
 /* Of each list. Beyond it, the nearest period is widened. */
 #define MISDATED_PERIODS_MAX 8U
-
-/* Both times are included. */
-struct misdated_period {
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-};
-
-/* Lists of struct misdated_period, in no order. */
-struct misdated {
-    struct codec_list mail;
-    struct codec_list web;
-};
 
 /* For the thread that applies. */
 MUST_USE struct status store_misdated(struct store *store, struct arena *arena,

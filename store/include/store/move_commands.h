@@ -17,6 +17,7 @@
 #ifndef STORE_MOVE_COMMANDS_H
 #define STORE_MOVE_COMMANDS_H
 
+#include "store/schema/moves.h"
 #include "store/values.h"
 
 #define STORE_MOVE_KEY_SIZE 16
@@ -42,66 +43,6 @@ enum move_state {
     MOVE_RESTORED = 12,
     MOVE_CANCELLED = 13,
     MOVE_STATE_COUNT,
-};
-
-/* What the logs say of one delivery. */
-struct move_copy {
-    struct slice mailbox;
-    struct slice serial;
-    uint64_t mid;
-    uint64_t start_ms;
-    /* When it was delivered. A large mailing keeps no time for each recipient; then `start_ms` counts, too. */
-    uint64_t delivered_ms;
-    bool is_time_rough;
-    struct slice message_id;
-    /* The address in the From header, or "@" and its domain, or else the envelope sender's. Empty if none was logged. */
-    struct slice from;
-    struct slice subject;
-    /* Why the logs alone forbid the move; empty if they do not. */
-    struct coded doubt;
-};
-CODEC_LIST_OF(move_copies, struct move_copy);
-
-/* How far the leader has come with a copy. */
-struct move_progress {
-    uint64_t state; /* enum move_state */
-    struct coded reason;
-    /* Microsoft's ID of the message, and its folder and version when it was found. */
-    struct slice id;
-    struct slice folder_id;
-    struct slice change_key;
-    /* Failed tries in this state. */
-    uint64_t try_count;
-    /* When the leader takes the row up again: for its next step, or to delete it. */
-    uint64_t due_ms;
-};
-
-/* Adds a row for each copy, unless its row is open, says that it is out of the mailbox, or is of this same request. */
-struct moves_ask {
-    uint64_t casebook;
-    struct slice request_id;
-    struct slice tenant_id;
-    union move_copies copies;
-};
-
-/* It is skipped unless the row still has this revision, as when an undo has come in between. */
-struct move_settle {
-    struct slice key;
-    uint64_t revision;
-    /* Set if the message's record has been told of the row's state; `progress` is not read then. */
-    bool is_recorded;
-    struct move_progress progress;
-};
-CODEC_LIST_OF(move_settlements, struct move_settle);
-
-struct moves_settle {
-    union move_settlements items;
-};
-
-/* Cancels a case's moves that wait, and orders the others back. The outcome's value is the number of rows changed;
- * if that is STORE_MOVES_STEP_MAX, more may be left. */
-struct moves_undo {
-    uint64_t casebook;
 };
 
 #endif

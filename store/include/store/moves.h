@@ -7,6 +7,7 @@
 #define STORE_MOVES_H
 
 #include "store/move_commands.h"
+#include "store/schema/moves.h"
 
 struct store;
 
@@ -30,23 +31,6 @@ struct move_state_row {
 
 /* Never NULL. */
 const struct move_state_row *move_state_row(uint64_t state);
-
-struct move_view {
-    /* A digest of mailbox and Message-ID, and then one of the logged message. */
-    struct slice key;
-    /* It rises with each change. */
-    uint64_t revision;
-    uint64_t casebook;
-    struct slice request_id;
-    struct slice tenant_id;
-    /* When the removal or the undo was ordered. */
-    uint64_t asked_ms;
-    struct move_copy copy;
-    struct move_progress progress;
-    /* The message's record is still to be told that the copy is out, or back. */
-    bool is_unrecorded;
-};
-CODEC_LIST_OF(move_views, struct move_view);
 
 struct move_counts {
     uint64_t by_state[MOVE_STATE_COUNT];
@@ -87,6 +71,6 @@ struct move_query {
 };
 
 MUST_USE struct status store_moves(struct store *store, struct arena *arena,
-                                   struct move_query query, union move_views *out);
+                                   struct move_query query, union list_of_move_view *out);
 
 #endif

@@ -26,6 +26,12 @@
 
 #include "store/leftover.h"
 #include "store/registration_method.h"
+#include "store/schema/actions.h"
+#include "store/schema/cases.h"
+#include "store/schema/cluster.h"
+#include "store/schema/credentials.h"
+#include "store/schema/keys.h"
+#include "store/schema/registration.h"
 #include "store/seal.h"
 #include "store/values.h"
 
@@ -190,44 +196,12 @@ MUST_USE struct status store_image_install(struct store *store, const char *path
 
 #define STORE_PAGE_MAX 10000 /* Items of one answer; a higher count_max is taken as this. */
 
-struct cluster_view {
-    struct slice cluster_id;
-    struct slice name; /* Empty while standalone. */
-    struct slice ca_certificate;
-    struct slice sealed_ca_key;
-    uint64_t key_epoch;
-    uint64_t formed_at_ms;     /* 0 while standalone. */
-    uint64_t standing;         /* While standalone: STANDALONE or JOINING. In a cluster: MEMBER. */
-    uint64_t voters;           /* How many members shall vote; 0 if it was never set. */
-    uint64_t lineage;          /* 1 at first; every recovery adds one. */
-    uint64_t recovered_at_ms;  /* The last time; 0 if never. The rest is of it. */
-    struct slice recovered_by; /* Who asked for it. */
-    struct slice recovered_on; /* Name of the node that went on. */
-    struct slice recovered_from; /* In words. */
-    uint64_t recovered_from_index;
-    uint64_t level;              /* Of the commands it uses: command.h. */
-    struct slice key_due;        /* Who left with the cluster key, so that it has to be rotated. */
-    uint64_t recovery_key_epoch; /* Of the cluster key, when the recovery key was last taken; 0: it
-                                    never was. */
-    /* Since a restore: server/repair/restore_pause.h. */
-    bool is_paused;
-};
-
 /* Also true if the state cannot be read. */
 bool store_is_paused(struct store *store);
 
 /* STATUS_NOT_FOUND before cluster_init was applied. */
 MUST_USE struct status store_cluster(struct store *store, struct arena *arena,
                                      struct cluster_view *out);
-
-/* A rotation of the cluster key under way. */
-struct key_rotation_view {
-    uint64_t epoch; /* That the cluster will have. */
-    struct slice check;
-    struct slice reason;
-    uint64_t began_at_ms;
-    struct codec_list holders; /* struct key_holder: who was given the new key. */
-};
 
 /* STATUS_NOT_FOUND when none is under way. */
 MUST_USE struct status store_key_rotation(struct store *store, struct arena *arena,
@@ -260,65 +234,10 @@ MUST_USE struct status store_member(struct store *store, struct arena *arena, ui
  * looked up again. Counts from the opening of the store. */
 uint64_t store_callers_version(const struct store *store);
 
-struct join_token_view {
-    struct slice token_id;
-    struct slice secret_hash;
-    uint64_t created_at_ms;
-    uint64_t expires_at_ms;
-    uint64_t used_at_ms;    /* 0 if not. */
-    uint64_t used_by;       /* Node id. */
-    uint64_t revoked_at_ms; /* 0 if not. */
-    struct slice for_name;
-    struct slice created_by;
-    uint64_t refusal_count; /* See struct join_refuse. */
-};
-
 MUST_USE struct status store_join_tokens(struct store *store, struct arena *arena,
                                          struct codec_list *out);
 MUST_USE struct status store_join_token(struct store *store, struct arena *arena,
                                         struct slice token_id, struct join_token_view *out);
-
-struct registration_view {
-    uint64_t state; /* enum registration_state */
-    struct slice region;
-    struct slice mode;
-    uint64_t node_id;    /* The machine; 0: none is known. A query finds it by the serial. */
-    struct slice serial; /* As the cloud knows the device: of the machine that registered it, even
-                            once it was handed over to another. */
-    uint64_t epoch;
-    uint64_t since_ms; /* Of the present state. */
-    uint64_t attempt;
-    uint64_t next_try_ms;
-    struct slice error_code;
-    struct slice error;
-    struct slice registration_id;
-    struct slice device_id;
-    struct slice tenant;
-    struct slice certificate;
-    uint64_t not_after_ms;
-    struct slice csr;
-    struct slice sealed_token; /* Empty once it was used or given up: wiped. */
-    struct slice sealed_key;
-    uint64_t key_epoch;
-    uint64_t renewed_ms;      /* When the certificate came; 0: with the registration. */
-    struct slice renewal_csr; /* Of the certificate that is to follow; empty: none is asked */
-    struct slice sealed_renewal_key; /* for. With its key. */
-    struct slice former_device_id;   /* Forgotten, perhaps still in the cloud. */
-    struct slice through; /* How it registers; empty: by muster's own contract, with `sse_url`. */
-    bool unconfirmed;     /* See registration_complete. */
-    struct slice url;     /* Where the cloud reaches the relay. */
-    uint64_t edition;     /* Of a relay: rises when its machine or the cluster key changes. */
-    /* The rest outlasts a registration, and is stored from REGISTRATION_OWNER_LEVEL on. */
-    struct codec_list leftovers; /* struct registration_leftover, the oldest first. */
-    uint64_t confirmed_lineage;  /* In which registration_confirm was last applied. */
-    struct slice organisation;   /* Of the last selected API client whose organisation was known. */
-    struct coded error_coded;
-    /* The appliance was last seen without the registration. A query then gives the state ENABLED. */
-    bool is_gone;
-    struct slice ended_marks; /* Of the latest registrations that ended (store/leftover.h). */
-    bool
-        is_of_node; /* Only from a query: it was recorded for a node, not for a chosen appliance. */
-};
 
 /* Is this the appliance that has registered itself for the cluster? */
 bool registration_is_of_appliance(const struct registration_view *registration,
@@ -329,25 +248,6 @@ const struct member *member_find_serial(const struct codec_list *members, struct
 
 MUST_USE struct status store_registration(struct store *store, struct arena *arena,
                                           struct registration_view *out);
-
-struct credential_view {
-    struct slice name;
-    struct slice client_id;
-    struct slice sealed_password;
-    struct slice region;
-    uint64_t generation;
-    uint64_t key_epoch;
-    bool selected;
-    bool verified;           /* The last verification succeeded. */
-    uint64_t verified_at_ms; /* Of the last verification, 0 if never. */
-    struct slice scopes;
-    struct slice error;
-    uint64_t put_at_ms;
-    struct slice exposed_to; /* A node that could read the password and is no member any more. */
-    uint64_t exposed_at_ms;
-    struct slice organisation; /* As in credential_verified; empty until the cloud accepts it. */
-    struct coded error_coded;
-};
 
 bool organisation_is_known(struct slice organisation);
 
@@ -603,43 +503,6 @@ MUST_USE struct status store_dead_letters(struct store *store, struct arena *are
                                           uint64_t after_sequence, size_t count_max,
                                           struct codec_list *out);
 
-/* A response action, see struct action_ask. */
-struct action_view {
-    uint64_t number; /* 1, 2, ...; at most UINT32_MAX. */
-    uint64_t state;  /* enum action_state */
-    uint64_t at_ms;
-    struct slice actor;
-    struct slice request_id;
-    struct slice type;
-    struct slice value;
-    struct slice module;
-    struct slice action;
-    struct slice title;
-    struct slice reason;
-    struct slice error;
-    /* Of a remedy, see struct remedy_ask. */
-    uint64_t remedy;
-    struct codec_list outcomes; /* struct remedy_outcome */
-    struct slice quarantine;
-    uint64_t mid;
-    uint64_t generation;
-    uint64_t casebook;
-    uint64_t gateway_mid;
-    struct slice gateway_host;
-    struct coded error_coded;
-    struct slice serial;
-    struct slice recipient;
-    uint64_t received_ms;
-    struct codec_list held_for;
-    struct remedy_search search;
-    struct slice term_id;
-    uint64_t expires_ms;
-    /* The number of the first action of its batch; 0 if it was asked for alone. */
-    uint64_t batch;
-    /* A leader has seen the message in its quarantine, and was about to send the request. */
-    bool may_be_sent;
-};
-
 /* Newest first, those below `before` (0: all), at most `count_max`. */
 MUST_USE struct status store_actions(struct store *store, struct arena *arena, uint64_t before,
                                      size_t count_max, struct codec_list *out);
@@ -647,15 +510,6 @@ MUST_USE struct status store_action(struct store *store, struct arena *arena, ui
                                     struct action_view *out);
 MUST_USE struct status store_action_of_request(struct store *store, struct arena *arena,
                                                struct slice request_id, struct action_view *out);
-
-struct operator_view {
-    struct slice name;
-    uint64_t role;
-    struct slice fingerprint;
-    uint64_t not_after_ms;
-    uint64_t put_at_ms;
-    struct slice password; /* struct operator_password's hash; empty: none. */
-};
 
 MUST_USE struct status store_operators(struct store *store, struct arena *arena,
                                        struct codec_list *out);
@@ -668,19 +522,6 @@ MUST_USE struct status store_operator_by_fingerprint(struct store *store, struct
 /* ---- Cases ---- */
 
 #define STORE_CLOUD_ACTOR "cloud" /* As `by`: somebody changed it there. */
-
-struct case_observable {
-    struct observable observable;
-    struct slice by;
-    uint64_t at_ms;
-};
-
-struct case_note_view {
-    uint64_t id;
-    struct slice by;
-    uint64_t at_ms;
-    struct case_text text;
-};
 
 enum case_deed {
     CASE_OPENED = 1,
@@ -698,59 +539,10 @@ enum case_deed {
     CASE_UNTICKED = 13,
 };
 
-struct case_activity {
-    uint64_t at_ms;
-    struct slice by;
-    uint64_t deed;      /* enum case_deed */
-    uint64_t count;     /* Of observables, or of ticks. */
-    struct slice owner; /* Of CASE_ASSIGNED. */
-};
-
-struct case_view {
-    uint64_t id;
-    struct slice key; /* Of case_new. */
-    struct slice title;
-    struct slice description;
-    uint64_t tlp;
-    uint64_t revision; /* Rises with each change. */
-    uint64_t edited;   /* The revision in which title, description or TLP were changed last. */
-    uint64_t created_ms;
-    struct slice created_by;
-    uint64_t changed_ms;
-    uint64_t saved_revision; /* That the cloud has; 0: none. */
-    uint64_t saved_ms;       /* When it was last seen to have it. */
-    struct slice cloud_id;   /* Empty: not seen there yet. */
-    uint64_t begun_ms;       /* case_begin; 0: it was never tried. */
-    uint64_t fault;          /* enum case_fault */
-    struct slice error;
-    bool removing; /* It is gone for everybody but the leader, who removes it in the cloud. */
-    uint64_t notes_given;          /* The highest id of a note. */
-    struct codec_list observables; /* struct case_observable, the oldest first. */
-    struct codec_list notes;       /* struct case_note_view, the same. */
-    struct codec_list activity;    /* struct case_activity, the newest first. */
-    uint64_t closed_ms;            /* 0: it is open. */
-    struct slice owner;
-    struct slice organisation; /* That has its casebook; empty: the one in use. */
-    struct coded error_coded;
-    /* Of its mail. It stands for the title until that is changed. The cloud gets only `title`, because
-     * subjects may be withheld from it, now or later. */
-    struct slice subject;
-};
-
 static inline struct slice case_shown_title(const struct case_view *view)
 {
     return view->subject.size > 0 ? view->subject : view->title;
 }
-
-struct case_brief {
-    uint64_t id;
-    struct slice title;
-    uint64_t count; /* Of observables. */
-    uint64_t changed_ms;
-    uint64_t saved_ms;
-    uint64_t closed_ms;
-    struct slice owner;
-};
 
 struct case_filter {
     struct slice text; /* A part of the title, or the value of an observable. Empty: all. */
@@ -783,12 +575,6 @@ MUST_USE struct status store_case_wave_next(struct store *store, struct arena *a
 /* The next open case after `*id` that has a wave. `*id` becomes that case, or 0 at the end. From any thread. */
 MUST_USE struct status store_case_open_next(struct store *store, struct arena *arena, uint64_t *id,
                                             struct case_view *view, struct slice *wave);
-
-struct case_tick_view {
-    uint64_t key;
-    struct slice by;
-    uint64_t at_ms;
-};
 
 /* A list of struct case_tick_view, in the order of their keys. From any thread. */
 MUST_USE struct status store_case_ticks(struct store *store, struct arena *arena, uint64_t id,
@@ -830,14 +616,6 @@ enum case_step_kind {
     CASE_STEP_EDIT = 2,   /* An empty title and a TLP of 0 are not written. */
     CASE_STEP_ADD = 3,    /* Observables or texts, not both. */
     CASE_STEP_REMOVE = 4, /* The same. */
-};
-
-/* One write to the cloud. It stays in the state from case_begin until its outcome is known, so that any leader
- * can tell it from what others wrote. */
-struct case_step {
-    uint64_t kind;  /* enum case_step_kind */
-    bool describes; /* The description is written, even an empty one. */
-    struct case_content content;
 };
 
 /* A case, and what is to be done in the cloud. */

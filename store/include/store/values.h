@@ -17,6 +17,14 @@
 #include "store/compress.h"
 #include "store/deletion.h"
 #include "store/entry.h"
+#include "store/schema/actions.h"
+#include "store/schema/appliances.h"
+#include "store/schema/archive.h"
+#include "store/schema/cases.h"
+#include "store/schema/cluster.h"
+#include "store/schema/common.h"
+#include "store/schema/directory.h"
+#include "store/schema/records.h"
 
 /* Limits, in bytes unless a name says otherwise. */
 #define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
@@ -80,24 +88,6 @@ enum standing {
     STANDING_REMOVED = 5, /* Kept so that the node can be told. */
 };
 
-struct member {
-    uint64_t node_id;
-    struct slice name;         /* Unique among members, as is the serial. */
-    struct slice serial;       /* Of the appliance. */
-    struct slice model;        /* Optional, for the cloud. */
-    struct slice version;      /* Of musterd. */
-    struct slice peer_address; /* host:port of the peer network. */
-    struct slice rpc_address;  /* host:port of the admin RPC; empty if it has none. */
-    struct slice certificate;  /* PEM, issued by the cluster's CA. */
-    uint64_t standing;         /* enum standing */
-    uint64_t since_ms;
-    uint64_t quarantine;            /* enum quarantine */
-    uint64_t quarantine_life;       /* The rebuild it is about; 0 before the first. */
-    struct slice quarantine_reason; /* What is damaged, in words; empty when nothing is. */
-    uint64_t quarantine_since_ms;
-    uint64_t level; /* STORE_LEVEL of its program, as it last said. */
-};
-
 /* Where a member whose data is damaged stands on its way back (docs/developers/adr/0006-damage.md). */
 enum quarantine {
     QUARANTINE_NONE = 0,
@@ -123,32 +113,6 @@ enum registration_state {
 
 /* From this level on a registration through an appliance needs no node, and leftovers travel with nodes. */
 #define REGISTRATION_APPLIANCE_LEVEL 5
-
-/* Kinds of record and of search key are numbers to the store; the protocol gives them meaning. */
-struct index_key {
-    uint64_t kind;
-    struct slice value; /* Normalised; 1 to 2048 bytes. */
-};
-
-struct record_put {
-    uint64_t kind;
-    struct slice serial;
-    struct slice id;   /* MID or transaction. */
-    uint64_t revision; /* With kind, serial and id: the record's identity for ever. */
-    uint64_t observed_at_ms;
-    struct slice body;      /* Opaque to the store. */
-    struct codec_list keys; /* Of struct index_key. */
-    struct slice
-        packed_keys; /* More of them, in a fraction of the room; from STORE_LEVEL_PACKED_KEYS on. */
-};
-
-/* The identity of a record, as in struct record_put. */
-struct record_source {
-    uint64_t kind;
-    struct slice serial;
-    struct slice id;
-    uint64_t revision;
-};
 
 #define STORE_SOURCES_MAX 8192
 
@@ -181,21 +145,6 @@ enum remedy_kind {
     REMEDY_KIND_COUNT,
 };
 
-struct remedy_outcome {
-    struct slice appliance;
-    uint64_t state; /* enum action_state */
-    struct slice error;
-    struct coded error_coded;
-};
-
-/* A search of a quarantine that finds a message: parts of addresses, and when it arrived. */
-struct remedy_search {
-    struct slice sender;
-    struct slice recipient;
-    uint64_t from_ms;
-    uint64_t to_ms;
-};
-
 enum role {
     ROLE_NONE = 0,
     ROLE_VIEWER = 1,
@@ -214,26 +163,6 @@ enum tlp {
     TLP_RED = 4,
 };
 
-struct observable {
-    struct slice type; /* "ip", "domain", ...: a word of the cloud's data model. */
-    struct slice value;
-};
-
-struct case_text {
-    struct slice type; /* "text" or "markdown", ... */
-    struct slice text;
-};
-
-/* A casebook as the cloud has it. */
-struct case_content {
-    struct slice cloud_id; /* "casebook-<uuid>" */
-    struct slice title;
-    struct slice description;
-    uint64_t tlp;
-    struct codec_list observables; /* struct observable */
-    struct codec_list texts;       /* struct case_text */
-};
-
 /* Why a case is not saved, until a person decides, or changes it. */
 enum case_fault {
     CASE_FAULT_NONE = 0,
@@ -244,74 +173,8 @@ enum case_fault {
 
 #define STORE_APPLIANCES_MAX 256
 
-/* What has come from one appliance since the leader last noted it. */
-struct appliance_arrival {
-    struct slice serial;
-    /* Empty stays. */
-    struct slice host;
-    /* A bit for each kind of log; the server names them. */
-    uint64_t logs;
-    /* Without duplicates. */
-    uint64_t records;
-    uint64_t lines;
-    uint64_t lines_not_understood;
-    /* It was logged lately, and so counts for the habit (habit.h). An old log does not. */
-    bool current;
-    /* See rpc_appliance_lines. From level 6 on. */
-    uint64_t misread;
-};
-
 #define STORE_APPLIANCE_SOURCES_MAX 16
 #define STORE_NOTED_SOURCES_MAX 1024
 #define STORE_FEED_SIZE_MAX 112
-
-struct archive_place {
-    /* Of the nodes of one OpenSearch cluster, with commas between them. */
-    struct slice urls;
-    /* How the names of the indices begin. */
-    struct slice prefix;
-    /* The UUID of that cluster. */
-    struct slice instance;
-    /* Empty: the system's CAs. */
-    struct slice ca_pem;
-    /* Both are empty if it asks for no password. */
-    struct slice user;
-    struct slice sealed_password;
-};
-
-/* Messages of the cluster that the archive lacked, or had in an older state; and their period. */
-struct archive_difference {
-    uint64_t count;
-    uint64_t oldest_ms;
-    uint64_t newest_ms;
-};
-
-/* What the archive has, and a restored or recovered cluster lacks (server/archive/archive_gap.h). */
-struct archive_gap {
-    /* That of the restore. */
-    uint64_t lineage;
-    /* The backup has what was stored up to this time. 0 once nothing is lacking. */
-    uint64_t from_ms;
-    struct archive_difference lacking;
-};
-
-/* The fields mean what those of the RPC's directory_settings do. */
-struct directory_place {
-    struct slice urls;
-    /* Empty: the system's CAs. */
-    struct slice ca_pem;
-    /* Both are empty if muster searches anonymously. */
-    struct slice user;
-    struct slice sealed_password;
-    struct slice base;
-    struct slice attribute;
-    struct slice filter;
-    bool active_directory;
-    struct slice admins;
-    struct slice operators;
-    struct slice viewers;
-    uint64_t recheck_s;
-    struct slice helpdesk; /* From ROLE_HELPDESK_LEVEL on. */
-};
 
 #endif

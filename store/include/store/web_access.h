@@ -7,6 +7,7 @@
 #ifndef STORE_WEB_ACCESS_H
 #define STORE_WEB_ACCESS_H
 
+#include "store/schema/web_access.h"
 #include "store/store.h"
 
 struct proxy_enable;
@@ -18,16 +19,6 @@ struct proxy_enable;
 
 /* From this level on, API tokens and join tokens are revoked when their creator is demoted or removed. */
 #define STORE_TOKEN_CREATOR_LEVEL 9
-
-struct api_token_view {
-    struct slice name;
-    uint64_t role;     /* enum role */
-    struct slice hash; /* SHA-256 of its secret. */
-    uint64_t created_at_ms;
-    struct slice created_by;
-    uint64_t expires_at_ms;
-    uint64_t used_at_ms;
-};
 
 /* Of struct api_token_view, the oldest first. An expired one stays until it is revoked. */
 MUST_USE struct status store_api_tokens(struct store *store, struct arena *arena,
@@ -49,13 +40,6 @@ MUST_USE struct status store_proxy(struct store *store, struct arena *arena,
 /* A running gateway renews its note after a day. One that was taken out of service is forgotten. */
 #define WEB_NOTE_RENEW_MS UINT64_C(86400000)
 #define WEB_NOTE_LIFE_MS (3 * WEB_NOTE_RENEW_MS)
-
-struct web_note_view {
-    uint64_t node_id;
-    uint64_t page_not_after_ms;
-    uint64_t relay_not_after_ms;
-    uint64_t at_ms;
-};
 
 /* All zero if there is none of that node. */
 MUST_USE struct status store_web_note(struct store *store, struct arena *arena, uint64_t node_id,

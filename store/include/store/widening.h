@@ -6,6 +6,7 @@
 #ifndef STORE_WIDENING_H
 #define STORE_WIDENING_H
 
+#include "store/schema/credentials.h"
 #include "store/store.h"
 
 #define STORE_WIDENINGS_LEVEL 5
@@ -21,18 +22,6 @@ enum widening_kind {
     WIDENING_RELAY = 5,
     WIDENING_ARCHIVE = 6,
     WIDENING_KIND_COUNT,
-};
-
-struct widening {
-    /* It counts from 1. */
-    uint64_t number;
-    uint64_t kind;
-    uint64_t at_ms;
-    struct slice actor;
-    /* The first domain that was removed, the organisation, or the URL of the relay or the archive. */
-    struct slice name;
-    /* The bits that are no longer omitted. */
-    uint64_t omissions;
 };
 
 /* Of struct widening, the oldest first. */

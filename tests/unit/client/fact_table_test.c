@@ -117,7 +117,7 @@ static void test_next_gateway_inherits_by_its_column(void **state)
         struct message_record first = message_at("A", 5);
         struct hand_over_parts parts;
         first.sender_ip = slice_of("198.51.100.1");
-        first.relations = (union message_relation_list){{&route, 1}};
+        first.relations = (union list_of_message_relation){{&route, 1}};
         if (rule != FACT_INHERIT_CODE && fill(row, &arena, &first)) {
             assert_true(hand_over_parts_make(&first, &next, RECORD_KEYS_LEVEL_MAX, &arena, &parts));
             expect(row, &parts.next, rule != FACT_INHERIT_NO);
@@ -137,7 +137,7 @@ static void test_the_chain_waits_for_its_level(void **state)
     struct hand_over_parts parts;
     (void)state;
     first.policy = slice_of("Partners");
-    first.relations = (union message_relation_list){{&route, 1}};
+    first.relations = (union list_of_message_relation){{&route, 1}};
     CHECK(hand_over_parts_make(&first, &next, RECORD_CHAIN_LEVEL - 1, &arena, &parts));
     CHECK_U64(parts.next.earlier_policies.count, 0);
     CHECK(hand_over_parts_make(&first, &next, RECORD_CHAIN_LEVEL, &arena, &parts));

@@ -158,7 +158,7 @@ static void test_stored_password(void **state)
     struct harness *harness = harness_create();
     read_log(harness, &(struct row){.format = INPUT_MAIL_LOGS}, slice_of(MID "Subject 'a'"));
     struct message_record record = *harness_get(harness, 5);
-    record.observables = (union record_observable_list){{&url, 1}};
+    record.observables = (union list_of_record_observable){{&url, 1}};
     CHECK_OK(message_record_check(&record)); /* As 0.1.0 submits it. */
     check_sighting(&(struct row){.sent = "http://a.example/", .not_sent = "hunter2"}, &record);
     harness_destroy(harness);

@@ -307,7 +307,7 @@ static void test_export(void **state)
     (void)state;
     record.sender = slice_of("J\u00D6RG@b\u00FCcher.example");
     record.message_id = slice_of("<1@a.example>");
-    record.observables = (union record_observable_list){{links, COUNT(links)}};
+    record.observables = (union list_of_record_observable){{links, COUNT(links)}};
     CHECK_OK(sighting_write_message(&key, NULL, &record, &out));
     const struct slice text = buffer_slice(&out);
     CHECK_U64(count_in(text, ":443"), 0);

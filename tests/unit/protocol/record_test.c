@@ -323,10 +323,10 @@ static void test_questions(void **state)
     record.sender = slice_of("Billing.Department@shop.example");
     record.from = slice_of("\"Lee, Ann\" <ann@shop.example>");
     record.subject = slice_of("Invoice: M\xC3\xBCnchen \xE8\xAB\x8B\xE6\xB1\x82\xE6\x9B\xB8 ab1");
-    record.observables = (union record_observable_list){.items = observables, .count = 2};
-    record.outcomes = (union message_outcome_list){.items = outcomes, .count = 1};
+    record.observables = (union list_of_record_observable){.items = observables, .count = 2};
+    record.outcomes = (union list_of_message_outcome){.items = outcomes, .count = 1};
     record.verdicts = (union codec_texts){.items = verdicts, .count = 1};
-    record.relations = (union message_relation_list){.items = relations, .count = 2};
+    record.relations = (union list_of_message_relation){.items = relations, .count = 2};
     CHECK_OK(message_record_check(&record));
     for (size_t i = 0; i < sizeof(questions) / sizeof(questions[0]); i++) {
         check_row(questions[i].name);

@@ -156,9 +156,9 @@ static void test_unlisted_recipients(void **state)
     (void)state;
     records[0].recipient_count = 300;
     records[1].recipients.count = records[1].recipient_count = 0;
-    records[2].relations = (union message_relation_list){.items = &origins[0], .count = 1};
-    records[3].relations = (union message_relation_list){.items = &origins[1], .count = 1};
-    records[4].relations = (union message_relation_list){.items = &origins[2], .count = 1};
+    records[2].relations = (union list_of_message_relation){.items = &origins[0], .count = 1};
+    records[3].relations = (union list_of_message_relation){.items = &origins[1], .count = 1};
+    records[4].relations = (union list_of_message_relation){.items = &origins[2], .count = 1};
     for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
         const struct withheld withheld = {RECIPIENTS, &records[i]};
         CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
@@ -280,7 +280,7 @@ static void test_description(void **state)
 
     memset(url + strlen(url), 'a', RECORD_KEY_SIZE_MAX - strlen(url));
     struct record_observable link = {.type = slice_of("url"), .value = slice_of(url)};
-    record.observables = (union record_observable_list){{&link, 1}};
+    record.observables = (union list_of_record_observable){{&link, 1}};
     CHECK(says(&record, "first 2048 bytes of a URL"));
 
     for (size_t i = 0; i < MESSAGE_VERDICTS_MAX; i++) {

@@ -427,8 +427,8 @@ static void test_more_facts_win(void **state)
         struct message_record rich = poor;
         rich.recipients = (union codec_texts){{&recipient, i % 4 == 0}};
         rich.recipient_count = rich.recipients.count;
-        rich.observables = (union record_observable_list){{&link, i % 4 == 1}};
-        rich.attachments = (union message_attachment_list){{&file, i % 4 == 2}};
+        rich.observables = (union list_of_record_observable){{&link, i % 4 == 1}};
+        rich.attachments = (union list_of_message_attachment){{&file, i % 4 == 2}};
         rich.message_id = slice_of(i % 4 == 3 ? "<1@a.test>" : "");
         submit(&poor, 1, "PD", 1);
         submit(&rich, 1, "PPD", 1);
@@ -625,7 +625,7 @@ static void test_scan_reaches_copy(void **state)
     struct message_record family[] = {delivery(2000), delivery(2000)};
     for (size_t i = 0; i < 2; i++) {
         family[i].mid = 5 + i;
-        family[i].relations = (union message_relation_list){{&relations[i], 1}};
+        family[i].relations = (union list_of_message_relation){{&relations[i], 1}};
     }
     struct message_record scan = {.serial = family[0].serial,
                                   .mid = 5,
@@ -659,7 +659,7 @@ static void test_too_large_to_merge(void **state)
                                               .value = arena_copy(&arena, slice_of(link))};
     }
     parts[0].mid = 5;
-    parts[1].observables = (union record_observable_list){.items = links, .count = 24};
+    parts[1].observables = (union list_of_record_observable){.items = links, .count = 24};
     for (size_t i = 0; i < 3; i++) {
         submit(&parts[i], 1, "PD", 1);
         CHECK_U64(count_current("ann@example.com"), 1);
@@ -832,7 +832,7 @@ static void test_copy_of_deleted_original(void **state)
         struct message_record family[] = {arrival(1000), delivery(2000)};
         struct submission submission = {0};
         family[0].mid = 4;
-        family[1].relations = (union message_relation_list){{&from, 1}};
+        family[1].relations = (union list_of_message_relation){{&from, 1}};
         submit(&family[0], 1, "PD", 1);
         CHECK_OK(start(&submission, &family[1], 1));
         if (is_deleted) {
@@ -856,7 +856,7 @@ static void test_scan_for_deleted_copy(void **state)
     struct submission submission = {0};
     for (size_t i = 0; i < 2; i++) {
         family[i].mid = 4 + i;
-        family[i].relations = (union message_relation_list){{&relations[i], 1}};
+        family[i].relations = (union list_of_message_relation){{&relations[i], 1}};
     }
     scan.mid = 4;
     scan.revision = 100;

@@ -249,9 +249,9 @@ static void test_late_release(void **state)
     first.recipients = (union codec_texts){.items = recipients, .count = 2};
     first.recipient_count = 2;
     first.disposition = slice_of("quarantined");
-    first.outcomes = (union message_outcome_list){.items = held, .count = 2};
+    first.outcomes = (union list_of_message_outcome){.items = held, .count = 2};
     later.started = false;
-    later.outcomes = (union message_outcome_list){.items = &sent, .count = 1};
+    later.outcomes = (union list_of_message_outcome){.items = &sent, .count = 1};
     submit_records(&first, 1);
     submit_records(&later, 1);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -289,10 +289,10 @@ static void submit_family(void)
     struct message_record records[] = {message(A, 5001, START_MS), message(A, 5002, START_MS + 1),
                                        message(A, 5003, START_MS + 2), message(B, 5001, START_MS),
                                        message(A, 5004, START_MS + 3)};
-    records[0].relations = (union message_relation_list){.items = into, .count = 2};
-    records[1].relations = (union message_relation_list){.items = &from, .count = 1};
-    records[2].relations = (union message_relation_list){.items = &from, .count = 1};
-    records[4].relations = (union message_relation_list){.items = &bounce, .count = 1};
+    records[0].relations = (union list_of_message_relation){.items = into, .count = 2};
+    records[1].relations = (union list_of_message_relation){.items = &from, .count = 1};
+    records[2].relations = (union list_of_message_relation){.items = &from, .count = 1};
+    records[4].relations = (union list_of_message_relation){.items = &bounce, .count = 1};
     submit_records(records, 5);
 }
 

@@ -197,7 +197,7 @@ static void test_earlier(void **state)
         struct codec_list puts;
         check_row(rows[i].name);
         later.started = later.complete = false;
-        later.outcomes = (union message_outcome_list){0};
+        later.outcomes = (union list_of_message_outcome){0};
         later.start_ms = later.last_ms = later.revision = START_MS + rows[i].days * DAY_MS;
         CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
         const struct record_put *put = puts.items;

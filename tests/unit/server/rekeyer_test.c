@@ -105,10 +105,10 @@ static void fill_store(void)
         record.started = true;
         record.tls = slice_of(mid % 4 == 0 ? "TLSv1.2 AES128-SHA" : "");
         record.from = slice_of(mid % 2 == 0 ? "Ann <ann@shop.example>" : "");
-        record.observables = (union record_observable_list){{&links[mid % 3], 1}};
-        record.outcomes = (union message_outcome_list){{&delivery, mid == STALE_MID}};
+        record.observables = (union list_of_record_observable){{&links[mid % 3], 1}};
+        record.outcomes = (union list_of_message_outcome){{&delivery, mid == STALE_MID}};
         if (mid == WRAPPED_MID) {
-            record.observables = (union record_observable_list){{wrapped, 2}};
+            record.observables = (union list_of_record_observable){{wrapped, 2}};
         }
         put(&record);
     }
@@ -116,7 +116,7 @@ static void fill_store(void)
         struct message_record scan = message_of(mid);
         scan.revision++;
         scan.supplement = true;
-        scan.attachments = (union message_attachment_list){{&file, 1}};
+        scan.attachments = (union list_of_message_attachment){{&file, 1}};
         scan.disposition = slice_of(mid == STALE_MID ? "pending" : "delivered");
         put(&scan);
     }

@@ -84,7 +84,7 @@ static void add_recipients(struct message_record *message)
     }
     message->recipient_count = count;
     message->recipients = (union codec_texts){{recipients, count}};
-    message->outcomes = (union message_outcome_list){{outcomes, count}};
+    message->outcomes = (union list_of_message_outcome){{outcomes, count}};
 }
 
 static struct message_record make_message(uint64_t mid)
@@ -106,7 +106,7 @@ static struct message_record make_message(uint64_t mid)
     seen[0].value = PICK(ips);
     seen[0].type = slice_of(strchr(seen[0].value.data, ':') != NULL ? "ipv6" : "ip");
     seen[1] = (struct record_observable){slice_of("domain"), slice_of("www.corp.test"), false};
-    message.observables = (union record_observable_list){{seen, 1 + below(2)}};
+    message.observables = (union list_of_record_observable){{seen, 1 + below(2)}};
     add_recipients(&message);
     return message;
 }

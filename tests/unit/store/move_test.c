@@ -14,10 +14,10 @@ static void apply(struct fixture *fixture, struct command command)
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
 }
 
-static union move_views list(struct fixture *fixture, struct arena *arena, enum move_order order,
-                             uint64_t number)
+static union list_of_move_view list(struct fixture *fixture, struct arena *arena,
+                                    enum move_order order, uint64_t number)
 {
-    union move_views rows;
+    union list_of_move_view rows;
     CHECK_OK(store_moves(fixture->store, arena, (struct move_query){order, number, .count_max = 10},
                          &rows));
     return rows;
