@@ -16,7 +16,7 @@ struct sample {
     const char *string;
     struct codec_list list;
     union codec_texts texts;
-    union message_outcome_list outcomes;
+    union list_of_message_outcome outcomes;
     struct message_outcome outcome;
 };
 $1
