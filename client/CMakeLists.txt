@@ -282,6 +282,17 @@ add_program(muster-feed
 add_executable(rpc_doc web/rpc_doc.c)
 target_link_libraries(rpc_doc PRIVATE protocol room_flags)
 
+# The page's types, for its build and its tests. An unchanged text keeps its date.
+add_executable(page_types web/page_types.c)
+target_link_libraries(page_types PRIVATE client room_flags)
+set(types ${CMAKE_CURRENT_BINARY_DIR}/types.ts)
+add_custom_command(OUTPUT ${types}
+    COMMAND page_types > ${types}.new
+    COMMAND ${CMAKE_COMMAND} -E copy_if_different ${types}.new ${types}
+    DEPENDS page_types
+    VERBATIM)
+add_custom_target(types_ts ALL DEPENDS ${types})
+
 # The page is built by npm, which fetches its packages. Without the page, muster-web serves a note at "/".
 option(WEB_PAGE "Build the web page and the manual into muster-web" ON)
 set(page_files web/web_no_page.c)
@@ -314,12 +325,13 @@ if(WEB_PAGE)
     set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.c)
     file(GLOB_RECURSE page_sources CONFIGURE_DEPENDS ${page}/src/* ${page}/*.json ${page}/*.mjs)
     add_custom_command(OUTPUT ${page_files}
-        COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files} ${manual}
+        COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files} ${manual} ${types}
         DEPENDS ${page_sources} ${page}/make_page.sh ${page}/index.html ${page}/icon.svg
-            ${CATALOGUE_SOURCES} ${manual}/sections.json
+            ${CATALOGUE_SOURCES} ${manual}/sections.json ${types}
         VERBATIM)
 endif()
 add_custom_target(page DEPENDS ${page_files})
+add_dependencies(page types_ts)
 add_program(muster-web
     SOURCES
         web/web_api.c

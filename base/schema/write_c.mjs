@@ -99,7 +99,7 @@ const headerInC = subject => [
     .filter(list => list.subject === subject)
     .flatMap(list => [
       ...list.words.map(word => `#define ${constantOf(list, word)} ${quoted(word)}`),
-      `extern const char *const ${list.name}_words[${list.words.length + 1}];`,
+      `extern const struct codec_words ${list.name}_words;`,
     ]),
   ...messages.filter(message => message.subject === subject && !message.header).flatMap(structInC),
 ];
@@ -140,11 +140,17 @@ function tableInC(message) {
   ];
 }
 
+/** @type {(list: Words) => string[]} */
+const wordsInC = ({ name, words }) => [
+  `static const char *const ${name}_items[] = {${words.map(quoted).join(', ')}};`,
+  `const struct codec_words ${name}_words = {"${name}", ${name}_items, ${words.length}};`,
+];
+
 /* A limit may be any constant of the library's public headers. */
 /** @type {(headers: string[]) => string[]} */
 const tablesInC = headers => [
   ...[...headers.map(name => `${library}/${name}`), ...schema.subjects.map(headerOf)].map(one => `#include "${one}"`),
-  ...wordLists.map(list => `const char *const ${list.name}_words[] = {${list.words.map(quoted).join(', ')}, NULL};`),
+  ...wordLists.flatMap(wordsInC),
   ...messages.filter(message => !message.header).flatMap(tableInC),
 ];
 

@@ -26,45 +26,31 @@ struct description {
     bool is_incomplete;
 };
 
-#define ROLES "helpdesk viewer operator admin"
-
-/* The fields of requests that take only these words. Answers have no such lists, because later releases add words. */
-static const struct {
-    enum rpc_method method;
-    const char *field;
-    const char *words;
-} choices[] = {
-    {RPC_API_TOKEN_CREATE, "role", "monitor " ROLES},
-    {RPC_OPERATOR_ADD, "role", ROLES},
-    {RPC_ACCESS_LIST, "action", RPC_ACCESS_ACTIONS},
-    {RPC_EXPORT_SELECT, "only", "threats"},
-    {RPC_RETENTION_SET, "kind", "mail web blocked"},
-    {RPC_CASE_EDIT, "tlp", "white green amber red"},
-    {RPC_CASE_REPORT, "language", "en ja"},
-};
-
 /* Takes `value`. */
 static void put(struct description *description, json_t *object, const char *name, json_t *value)
 {
     description->is_incomplete |= json_object_set_new(object, name, value) != 0;
 }
 
-static void add_choices(struct description *description, const struct codec *codec,
-                        json_t *properties)
+/* A request takes only the listed words. An answer has them as examples, because later releases add more. */
+static json_t *text_schema(struct description *description, const struct codec_field *field,
+                           bool is_request)
 {
-    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
-        if (rpc_methods[choices[i].method].params != codec) {
-            continue;
-        }
-        json_t *words = json_array();
-        for (const char *word = choices[i].words; *word != '\0'; word += strspn(word, " ")) {
-            const size_t size = strcspn(word, " ");
-            description->is_incomplete |=
-                json_array_append_new(words, json_stringn(word, size)) != 0;
-            word += size;
-        }
-        put(description, json_object_get(properties, choices[i].field), "enum", words);
+    json_t *schema = json_pack("{s:s}", "type", "string");
+    if (field->kind == CODEC_TEXT) {
+        put(description, schema, "maxLength", json_integer((json_int_t)field->limit));
     }
+    if (field->words != NULL) {
+        const bool may_be_empty =
+            field->may_be_none || (is_request && field->optional && field->kind == CODEC_TEXT);
+        json_t *words = json_array();
+        for (size_t i = 0; i < field->words->count + may_be_empty; i++) {
+            const char *word = i < field->words->count ? field->words->items[i] : "";
+            description->is_incomplete |= json_array_append_new(words, json_string(word)) != 0;
+        }
+        put(description, schema, is_request ? "enum" : "examples", words);
+    }
+    return schema;
 }
 
 static json_t *number_schema(const struct codec_field *field, bool is_request)
@@ -83,7 +69,7 @@ static json_t *number_schema(const struct codec_field *field, bool is_request)
     if (is_request) {
         return json_pack("{s:s,s:s,s:i}", "type", "integer", "format", "int64", "minimum", 0);
     }
-    return json_pack("{s:[sss],s:s}", "type", "integer", "string", "null", "description",
+    return json_pack("{s:[sss],s:s}", "type", "integer", "string", "null", "$comment",
                      "null: not known. Digits in a string only from 2^63 on.");
 }
 
@@ -97,8 +83,7 @@ static json_t *field_schema(struct description *description, const struct codec_
     switch (field->kind) {
     case CODEC_U64: return number_schema(field, is_request);
     case CODEC_BOOL: return json_pack("{s:s}", "type", "boolean");
-    case CODEC_TEXT:
-        return json_pack("{s:s,s:I}", "type", "string", "maxLength", (json_int_t)field->limit);
+    case CODEC_TEXT: return text_schema(description, field, is_request);
     case CODEC_BYTES:
         return json_pack("{s:s,s:s}", "type", "string", "contentEncoding", "base64url");
     case CODEC_MESSAGE: return message_reference(description, field->of, is_request);
@@ -107,7 +92,7 @@ static json_t *field_schema(struct description *description, const struct codec_
     }
     return json_pack(
         "{s:s,s:I,s:o}", "type", "array", "maxItems", (json_int_t)field->limit, "items",
-        field->kind == CODEC_TEXTS ? json_pack("{s:s}", "type", "string")
+        field->kind == CODEC_TEXTS ? text_schema(description, field, is_request)
                                    : message_reference(description, field->of, is_request));
 }
 
@@ -120,7 +105,11 @@ static void add_fields(struct description *description, const struct codec *code
         const struct codec_field *field = &codec->fields[i];
         char room[JSON_VIEW_NAME_SIZE];
         const char *name = json_view_name(field, room);
-        put(description, properties, name, field_schema(description, field, is_request));
+        json_t *property = field_schema(description, field, is_request);
+        if (field->meaning != NULL) {
+            put(description, property, "description", json_string(field->meaning));
+        }
+        put(description, properties, name, property);
         if (!is_request) {
             description->is_incomplete |=
                 json_array_append_new(json_object_get(schema, "required"), json_string(name)) != 0;
@@ -162,7 +151,6 @@ static json_t *request_reference(struct description *description, const struct c
     (void)snprintf(name, sizeof name, "%s_request", codec->name);
     add_fields(description, codec, true, schema);
     add_fields(description, options, true, schema);
-    add_choices(description, codec, json_object_get(schema, "properties"));
     put(description, description->schemas, name, schema);
     return json_pack("{s:s+}", "$ref", SCHEMAS, name);
 }

@@ -32,7 +32,7 @@ PREPARATIONS = {
     "asan": "cmake --build build/asan -- --quiet -k 0",
     "fuzz": "cmake --build build/fuzz --target fuzzers -- --quiet -k 0",
     "tsan": "cmake --build build/tsan -- --quiet -k 0",
-    "browser": "tests/web/run --prepare",
+    "browser": "cmake --preset release && cmake --build build/release --target types_ts && tests/web/run --prepare",
     "previous_release": f"{sys.executable} tests/testenv/releases.py {PREVIOUS}",
     "older_releases": f"{sys.executable} tests/testenv/releases.py {' '.join(sorted(COMMITS.keys() - {PREVIOUS}))}",
     "next_release": "cmake --preset next && cmake --build build/next --target musterd -- --quiet",
@@ -60,7 +60,8 @@ PARTS = {
 # Each folder of tests/system is a feature, too. The core is joining, registration, credentials, export and RPC.
 FEATURE_GROUPS = {"core": ["cluster", "registration", "cloud", "rpc"]}
 
-LINTERS = re.compile(r"lint\.|tidy\.(tree|terms|options)$")  # These tests read only sources, and need no build.
+# These tests read only sources, and need no build.
+LINTERS = re.compile(r"lint\.(?!page)|tidy\.(tree|terms|options)$")
 LINT_CHANGED = Job("lint.changed", ["tests/lint", "--changed"], "tests/lint --changed")
 QUICK_COST_MAX = 30
 VARIATIONS = ("MUSTER_SEED", "MUSTER_ROUNDS")  # A test is only repeated with the same values of these.

@@ -26,7 +26,6 @@ endfunction()
 
 add_generator(command_doc tool docs/reference/commands.md)
 add_generator(field_doc protocol docs/reference/search-fields.md)
-add_generator(page_types client client/web/page/src/wire/types.ts)
 add_generated(rpc_doc docs/reference/rpc.md $<TARGET_FILE:rpc_doc>)
 add_generated(configuration_doc docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
 foreach(family problem refusal note)

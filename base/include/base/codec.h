@@ -72,6 +72,13 @@ CODEC_LIST_OF(codec_texts, struct slice);
 
 struct codec;
 
+/* The words that a text can hold. Any other text decodes too, because a later release may add one. */
+struct codec_words {
+    const char *name;
+    const char *const *items;
+    size_t count;
+};
+
 struct codec_field {
     uint8_t tag;   /* On the wire for ever: never renumbered, never reused. */
     uint8_t level; /* The feature level that added it, for codec_encode_at(); or 0. */
@@ -82,9 +89,8 @@ struct codec_field {
     uint64_t limit;
     const struct codec *of; /* CODEC_MESSAGE and CODEC_LIST only. */
     const char *name;       /* The wire's name in CODEC_NAMES. */
-    /* These are only for the reference and for clients' types, and may be NULL. `words` ends with
-     * NULL. Any other text decodes too, because a later release may add a word. */
-    const char *const *words;
+    /* These two are for the reference and for clients' types, and may be NULL. */
+    const struct codec_words *words;
     const char *meaning;
 };
 
