@@ -119,7 +119,7 @@ function rowInC(message, field) {
     limit: `(${shape.limit})`,
     of: shape.of && `&${shape.of.name}_codec`,
     name: quoted(field.name),
-    words: shape.words && `${shape.words.name}_words`,
+    words: shape.words && `&${shape.words.name}_words`,
     meaning: isPublic && quoted(field.meaning || (shape.meaning ?? '')),
   };
   const filled = Object.entries(columns).filter(([, value]) => value);
