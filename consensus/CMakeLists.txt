@@ -21,18 +21,14 @@ add_room(consensus
         guard/guard_window.c
         guard/guard_write.c
         guard/raft_view.c
-        peers/image_bytes.c
         peers/image_file.c
-        peers/image_spool.c
         peers/node_id.c
         peers/peer.c
         peers/peer_frame.c
         peers/peer_image_fetch.c
         peers/peer_image_serve.c
-        peers/peer_image_source.c
         peers/peer_in.c
         peers/peer_out.c
-        peers/peer_piece_serve.c
         peers/piece_sink.c
         peers/raft_wire_check.c
         peers/raft_wire_decode.c

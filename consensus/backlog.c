@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "backlog_entry.h"
-#include "peers/image_bytes.h"
+#include "peers/image_file.h"
 
 #define PREFIX "backlog"
 #define NAME_FORMAT PREFIX "-%016" PRIx64 "-%016" PRIx64
@@ -137,7 +137,7 @@ void backlog_remove_oldest(struct backlog *backlog)
     }
     path_of(backlog, file, path);
     if (backlog->loop != NULL) {
-        image_bytes_remove(backlog->loop, path);
+        image_file_remove(backlog->loop, path);
     } else {
         (void)unlink(path);
     }

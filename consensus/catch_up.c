@@ -10,7 +10,7 @@
  *                                             now libraft gets the message, the log is replaced
  *                                             (crash: old log or new one, the store fits both)
  *
- * The leader sends the pieces that the file lacks, or a whole image if either end is too old for pieces.
+ * The leader sends the pieces that the file lacks.
  * The follower tries again by itself, as long as the same leader leads; a new leader makes an offer of
  * its own. If the leader still has the entries that follow the follower's state, in its backlog
  * (catch_up_backlog.c), it sends those instead, a file with each fetch. They are committed, so they go straight to the machine,
@@ -18,6 +18,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <dirent.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -26,7 +27,7 @@
 #include "base/fault.h"
 #include "guard/raft_view.h"
 #include "node.h"
-#include "peers/image_bytes.h"
+#include "peers/image_file.h"
 
 #define RETRY_MIN_MS 500U
 #define RETRY_MAX_MS 5000U
@@ -76,8 +77,8 @@ static void retry_after_failure(struct consensus *node, struct status reason)
 
 static void remove_parts(struct consensus *node)
 {
-    image_bytes_remove(node->options.loop, node->images.path);
-    image_bytes_remove(node->options.loop, node->images.pieces_path);
+    image_file_remove(node->options.loop, node->images.backlog_path);
+    image_file_remove(node->options.loop, node->images.pieces_path);
 }
 
 static void drop_offer(struct consensus *node)
@@ -95,9 +96,8 @@ static struct status install(struct consensus *node)
     const struct machine *machine = &node->options.machine;
     struct slice manifest = {.data = offer->data.base, .size = offer->data.len};
     uint64_t began_us = uv_hrtime() / 1000U;
-    const char *path =
-        node->images.request.kind == PEER_PIECES ? node->images.pieces_path : node->images.path;
-    struct status status = machine->image_install(machine->context, path, manifest);
+    struct status status =
+        machine->image_install(machine->context, node->images.pieces_path, manifest);
     uint64_t for_us = uv_hrtime() / 1000U - began_us;
     node->install_time_us_max =
         for_us > node->install_time_us_max ? for_us : node->install_time_us_max;
@@ -153,7 +153,7 @@ static void end_backlog(struct consensus *node, struct status status)
 {
     struct images *images = &node->images;
     backlog_reader_close(&images->backlog);
-    image_bytes_remove(node->options.loop, images->path);
+    image_file_remove(node->options.loop, images->backlog_path);
     images->distrusts_backlog = status.code == STATUS_CORRUPT;
     if (failed(status)) {
         catch_up_say(node, 0, status.message);
@@ -213,7 +213,7 @@ static void apply_some(struct consensus *node)
 
 static void begin_backlog(struct consensus *node)
 {
-    struct status status = backlog_reader_open(&node->images.backlog, node->images.path);
+    struct status status = backlog_reader_open(&node->images.backlog, node->images.backlog_path);
     if (failed(status)) {
         end_backlog(node, status);
     }
@@ -235,7 +235,6 @@ static void on_whole(struct consensus *node)
     }
     if (failed(status)) {
         /* Pieces stay: the next attempt surveys them, and mends what differs. */
-        image_bytes_remove(node->options.loop, images->path);
         retry_after_failure(node, status);
         return;
     }
@@ -277,17 +276,18 @@ static void on_fetched(struct peer_image *image, struct status status)
 static void fetch(struct consensus *node)
 {
     struct images *images = &node->images;
-    const bool takes_backlog = images->leader_knows_backlogs && !images->distrusts_backlog;
     images->request = (struct peer_image){
         .context = node,
         .pieces_path = images->pieces_path,
+        .backlog_path = images->backlog_path,
         .attempts = images->request.attempts,
         .applied_index = machine_index(node),
-        .needed_index = takes_backlog ? images->message.raft.install_snapshot.last_index : 0};
+        .needed_index =
+            images->distrusts_backlog ? 0 : images->message.raft.install_snapshot.last_index};
     images->superseded = false;
     images->began_at_ms = node_now_ms(node);
-    struct status status = peer_image_fetch(
-        node->peers, &images->request, images->message.raft.server_id, images->path, on_fetched);
+    struct status status =
+        peer_image_fetch(node->peers, &images->request, images->message.raft.server_id, on_fetched);
     images->fetching = !failed(status);
     if (failed(status)) {
         retry_after_failure(node, status);
@@ -310,7 +310,6 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
     drop_offer(node);
     images->message = *message;
     images->held = true;
-    images->leader_knows_backlogs = peer_knows_backlogs(node->peers, message->raft.server_id);
     images->request.attempts = (struct peer_attempts){0};
     images->pause_ms = 0;
     images->retry_at_ms = 0;
@@ -338,7 +337,6 @@ static void clean_files(struct consensus *node)
     } else if (!images->cleaned && now_ms - images->used_at_ms >= KEEP_FILES_MS) {
         images->cleaned = true;
         remove_parts(node);
-        image_spool_clean(node->spool, node->options.loop);
     }
 }
 
@@ -365,16 +363,29 @@ bool catch_up_is_busy(const struct consensus *node)
     return can_apply(node);
 }
 
-struct status catch_up_open(struct consensus *node)
+/* A received backlog is never continued. Nor are the images and their spool, which a release up to
+ * 0.8.0 may have left. */
+static void remove_leftovers(const struct consensus *node)
+{
+    DIR *folder = opendir(node->directory);
+    if (folder == NULL) {
+        return;
+    }
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        if (strncmp(entry->d_name, "image", strlen("image")) == 0) {
+            (void)unlinkat(dirfd(folder), entry->d_name, 0);
+        }
+    }
+    (void)closedir(folder);
+}
+
+void catch_up_open(struct consensus *node)
 {
     struct images *images = &node->images;
     char gone[NODE_PATH_SIZE + sizeof IMAGE_GONE_SUFFIX];
-    const struct machine *machine = &node->options.machine;
-    const struct image_spool_options options = {
-        .directory = node->directory, .write = machine->image_write, .context = machine->context};
-    (void)snprintf(images->path, sizeof images->path, "%s/image.part", node->directory);
-    (void)snprintf(gone, sizeof gone, "%s" IMAGE_GONE_SUFFIX, images->path);
-    (void)unlink(gone);
+    remove_leftovers(node);
+    (void)snprintf(images->backlog_path, sizeof images->backlog_path, "%s/image.part",
+                   node->directory);
     (void)snprintf(images->pieces_path, sizeof images->pieces_path, "%s/state.part",
                    node->directory);
     (void)snprintf(gone, sizeof gone, "%s" IMAGE_GONE_SUFFIX, images->pieces_path);
@@ -383,7 +394,6 @@ struct status catch_up_open(struct consensus *node)
     catch_up_leader_open(node);
     node->lags.is_filling = node->options.machine.applied_index(node->options.machine.context) == 0;
     catch_up_backlog_open(node);
-    return image_spool_create(&options, &node->spool);
 }
 
 void catch_up_close(struct consensus *node)
@@ -391,5 +401,4 @@ void catch_up_close(struct consensus *node)
     drop_offer(node);
     backlog_reader_close(&node->images.backlog);
     catch_up_backlog_close(node);
-    image_spool_destroy(node->spool);
 }

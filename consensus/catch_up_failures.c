@@ -2,8 +2,8 @@
  * State transfers that keep failing, for the status at both ends.
  *
  * The member counts its attempts (catch_up.c), because only the member sees every way in which one can fail, and tells
- * the leader with each new attempt. For a member that is too old for that, the leader counts the images that it could not
- * write.
+ * the leader with each new attempt. The connection of a backlog has no frame for that,
+ * so the leader itself counts the backlogs that it could not read.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -35,7 +35,7 @@ void catch_up_on_failures_told(void *context, uint64_t node_id, unsigned count,
     }
 }
 
-void catch_up_on_image_failed(void *context, uint64_t node_id, struct status reason)
+void catch_up_on_backlog_failed(void *context, uint64_t node_id, struct status reason)
 {
     const struct consensus_transfer_failure *row = find_row(context, node_id);
     catch_up_say(context, node_id, reason.message);

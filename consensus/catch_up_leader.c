@@ -4,17 +4,16 @@
  * While a member answers and lacks entries that a cut would remove, the leader does not cut its log: libraft can then
  * send them, or go on after a state transfer. libraft has that log in memory, so it is bounded. Once half of it is used,
  * the rate limit is lifted. Once all is used, the log is cut, and the backlog (catch_up_backlog.c) stands in for it, as
- * it does for a member that is away. Members that are too old for pieces all get one image (image_spool.h).
+ * it does for a member that is away.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "base/number.h"
 #include "guard/raft_view.h"
 #include "node.h"
 
 #define LOG_MAX_DEFAULT ((size_t)256 << 20U)
 /* How often a log that is held is looked at. One that the next entry would cut is looked at in every
- * turn, since a member may return and begin its image before that entry. */
+ * turn, since a member may return and begin its transfer before that entry. */
 #define LOOK_EVERY_MS 100U
 
 /* ---- Who needs the log ---- */
@@ -89,30 +88,6 @@ void catch_up_before_cut(struct consensus *node)
                      "a node does not catch up with what is written: the log is cut, and it will "
                      "need another state transfer (catchup_log_max_mib)");
     }
-}
-
-/* ---- For the peer network ---- */
-
-uint64_t catch_up_image_version(void *context, uint64_t needed_index)
-{
-    struct consensus *node = context;
-    struct kept_log *kept = &node->kept;
-    uint64_t first_index = backlog_first_index(&kept->backlog);
-    uint64_t snapshot_index = node->raft.log.snapshot.last_index;
-    bool is_continued =
-        needed_index <= kept->image_version && first_index <= kept->image_next_index;
-    if (!is_continued && kept->image_version != snapshot_index) {
-        kept->image_version = snapshot_index;
-        kept->image_next_index = number_max(first_index, snapshot_index + 1);
-    }
-    return kept->image_version;
-}
-
-struct status catch_up_image_open(void *context, uint64_t version, const atomic_bool *cancelled,
-                                  int *fd)
-{
-    const struct consensus *node = context;
-    return image_spool_get(node->spool, version, cancelled, fd);
 }
 
 void catch_up_leader_open(struct consensus *node)

@@ -63,7 +63,6 @@ static void fill_peers(const struct consensus *node, struct consensus_status *ou
     peers_statistics(node->peers, &peers);
     out->peer_bytes_sent = peers.bytes_sent;
     out->peer_bytes_received = peers.bytes_received;
-    out->images_resumed = peers.images_resumed;
     _Static_assert(CONSENSUS_TRANSFERS_MAX == PEER_TRANSFERS_MAX, "all of them are shown");
     struct peer_transfer transfers[PEER_TRANSFERS_MAX];
     out->transfer_count = peers_transfers(node->peers, transfers);

@@ -335,8 +335,8 @@ static struct status check_options(const struct consensus_options *options)
                     strlen(options->address) < ADDRESS_SIZE &&
                     strlen(options->directory) < NODE_PATH_SIZE - 16 && machine->apply != NULL &&
                     machine->applied_index != NULL && machine->snapshot != NULL &&
-                    machine->image_write != NULL && machine->image_install != NULL &&
-                    machine->address_of != NULL && machine->peer_allowed != NULL;
+                    machine->image_install != NULL && machine->address_of != NULL &&
+                    machine->peer_allowed != NULL;
     if (!complete) {
         return fail(STATUS_INVALID, "open consensus: an option is missing");
     }

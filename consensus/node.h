@@ -38,7 +38,6 @@
 #include "hearing.h"
 #include "lag.h"
 #include "log/wal.h"
-#include "peers/image_spool.h"
 #include "peers/peer.h"
 #include "read_rounds.h"
 
@@ -89,15 +88,14 @@ struct images { /* Catching up by a state transfer. */
     bool held;  /* `message` is. */
     bool fetching;
     bool superseded;               /* What is being fetched is not what `message` offers. */
-    bool leader_knows_backlogs;    /* Noted with the offer: its connection may break later. */
-    bool distrusts_backlog;        /* The last one was damaged: ask for an image. */
+    bool distrusts_backlog;        /* The last one was damaged: ask for pieces. */
     struct backlog_reader backlog; /* Open while one is applied. */
     bool is_fetched;               /* The state is here, and waits to be installed. */
     bool cleaned;
     struct peer_image request;
     struct raft_wire_message message; /* InstallSnapshot, held until the state is installed. */
     char address[ADDRESS_SIZE];
-    char path[NODE_PATH_SIZE]; /* Of an image or a backlog. */
+    char backlog_path[NODE_PATH_SIZE];
     char pieces_path[NODE_PATH_SIZE];
     uint64_t began_at_ms; /* The last attempt. */
     unsigned pause_ms;
@@ -112,9 +110,6 @@ struct kept_log {
     uint64_t look_at_ms;
     /* Transfers are sent without a limit of their rate. */
     bool hurries;
-    /* The version of the image that was served last, and the first entry that the backlog needs to continue it. */
-    uint64_t image_version;
-    uint64_t image_next_index;
 
     struct backlog backlog;
     struct machine_backlog_limits limits;
@@ -142,7 +137,6 @@ struct consensus {
     struct guard *guard;
     struct wal *wal;
     struct peers *peers;
-    struct image_spool *spool;
     raft_io_tick_cb tick;
     raft_io_recv_cb recv;
     uint64_t clock_ms;      /* Time listened, as of the last tick ... */
@@ -290,7 +284,7 @@ void snapshot_turn(struct consensus *node);
 unsigned snapshot_trailing_count(const struct consensus *node);
 
 /* ---- catch_up.c ---- */
-MUST_USE struct status catch_up_open(struct consensus *node);
+void catch_up_open(struct consensus *node);
 void catch_up_close(struct consensus *node); /* When the peers are gone. */
 void catch_up_offered(struct consensus *node, struct raft_wire_message *message);
 void catch_up_turn(struct consensus *node);
@@ -304,17 +298,13 @@ void catch_up_failures_list(const struct consensus *node, struct consensus_statu
 /* For struct peers_options. */
 void catch_up_on_failures_told(void *context, uint64_t node_id, unsigned count,
                                struct status reason);
-void catch_up_on_image_failed(void *context, uint64_t node_id, struct status reason);
+void catch_up_on_backlog_failed(void *context, uint64_t node_id, struct status reason);
 
 /* ---- catch_up_leader.c ---- */
 void catch_up_leader_open(struct consensus *node);
-/* A follower that is catching up would need another image if the log were cut now, as it is due. */
+/* A follower that is catching up would need another state transfer if the log were cut now, as it is due. */
 bool catch_up_holds_log(struct consensus *node, bool is_due);
 void catch_up_before_cut(struct consensus *node);
-/* For struct peers_options. */
-uint64_t catch_up_image_version(void *context, uint64_t needed_index);
-struct status catch_up_image_open(void *context, uint64_t version, const atomic_bool *cancelled,
-                                  int *fd);
 
 /* ---- catch_up_backlog.c ---- */
 void catch_up_backlog_open(struct consensus *node);

@@ -489,19 +489,15 @@ struct status node_io_open_peers(struct consensus *node, const struct consensus_
         .on_gone = on_gone,
         .machine = options->machine.pieces != NULL ? &node->options.machine : NULL,
         .on_failures_told = catch_up_on_failures_told,
-        .on_image_failed = catch_up_on_image_failed,
-        .image_version = catch_up_image_version,
-        .image_open = catch_up_image_open,
+        .on_backlog_failed = catch_up_on_backlog_failed,
         .backlog_open = catch_up_backlog_open_part,
         .on_image = catch_up_say,
         .image_rate_max = options->catch_up_rate_max,
         .address = options->address,
         .ping_ms = ping_ms(node),
     };
-    struct status status = catch_up_open(node);
-    if (!failed(status)) {
-        status = peers_open(&peers, &node->peers);
-    }
+    catch_up_open(node);
+    const struct status status = peers_open(&peers, &node->peers);
     node->peers_open = !failed(status);
     return status;
 }

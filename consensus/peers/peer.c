@@ -251,8 +251,6 @@ size_t peers_transfers(const struct peers *peers, struct peer_transfer out[PEER_
          link = link->next) {
         if (link->source != NULL) {
             out[count++] = image_source_progress(link);
-        } else if (link->pieces != NULL) {
-            out[count++] = piece_source_progress(link);
         }
     }
     return count;

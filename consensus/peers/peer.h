@@ -27,7 +27,6 @@
 #define PEER_H
 
 #include <raft.h>
-#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -87,22 +86,15 @@ struct peers_options {
      * per second. NULL: ignored. `node_id` is 0 if not known. */
     void (*on_trouble)(void *context, uint64_t node_id, struct status reason);
 
-    /* Its `pieces` are served and fetched instead of images, if both ends know them. Must outlive the
-     * network. NULL: never. */
+    /* Its `pieces` are served and fetched. Must outlive the network. NULL: nothing is served. */
     const struct machine *machine;
     /* A peer says how many of its attempts to fetch our state have failed in a row. NULL: ignored. */
     void (*on_failures_told)(void *context, uint64_t node_id, unsigned count, struct status reason);
-    /* An image could not be written for a peer, which is too old to report that. NULL: ignored. */
-    void (*on_image_failed)(void *context, uint64_t node_id, struct status reason);
+    /* A backlog could not be read for a peer, which has no frame to report that. NULL: ignored. */
+    void (*on_backlog_failed)(void *context, uint64_t node_id, struct status reason);
 
-    /* Which image to serve (image_spool.h's version) to a peer that needs the state of this index;
-     * UINT64_MAX if it does not say. */
-    uint64_t (*image_version)(void *context, uint64_t needed_index);
-    /* As image_spool_get(). On a thread of its own. NULL: no images are served. */
-    struct status (*image_open)(void *context, uint64_t version, const atomic_bool *cancelled,
-                                int *fd);
     /* A file whose next `*size` bytes have entries that follow this index (backlog.h), and which is
-     * served instead of an image; -1 if there is none. NULL: never. */
+     * served instead of pieces; -1 if there is none. NULL: never. */
     int (*backlog_open)(void *context, uint64_t node_id, uint64_t applied_index, uint64_t *size);
     /* Something about a transfer that an operator may want to read. NULL: ignored. */
     void (*on_image)(void *context, uint64_t node_id, const char *words);
@@ -186,27 +178,24 @@ MUST_USE struct status peers_send(struct peers *peers, struct peer_send *send,
 bool peers_connected(const struct peers *peers, uint64_t node_id);
 
 struct peers_statistics {
-    uint64_t bytes_sent; /* Of messages and images, before TLS. */
+    uint64_t bytes_sent; /* Of messages and transfers, before TLS. */
     uint64_t bytes_received;
     uint64_t messages_sent;
     uint64_t messages_received;
     uint64_t messages_dropped;    /* Answered otherwise than STATUS_OK. */
     uint64_t connections_refused; /* Not allowed, too many, failed in TLS. */
-    uint64_t images_served;
-    uint64_t images_fetched;
-    uint64_t images_resumed; /* Of those fetched or begun: behind bytes that were there already. */
 };
 
 void peers_statistics(const struct peers *peers, struct peers_statistics *out);
 
-/* ---- Images ---- */
+/* ---- Transfers ---- */
 
 struct peer_image;
 typedef void (*peer_image_done)(struct peer_image *image, struct status status);
 
 /* What a fetch has brought. */
 enum peer_image_kind {
-    PEER_IMAGE,
+    PEER_NOTHING,
     PEER_BACKLOG,
     PEER_PIECES,
 };
@@ -223,12 +212,13 @@ struct peer_attempts {
 struct peer_image {
     void *context; /* The caller's own. */
 
-    /* The file that pieces are added to, if the peer sends those. Borrowed. */
+    /* The file that pieces are added to, and the one that a backlog replaces. Borrowed. */
     const char *pieces_path;
+    const char *backlog_path;
     struct peer_attempts attempts;
 
-    /* If `needed_index` is not 0, the peer may send the entries after `applied_index` instead of an
-     * image. It must be 0 unless the peer knows backlogs. */
+    /* If `needed_index` is not 0, the peer may send the entries after `applied_index` instead of
+     * pieces. */
     uint64_t applied_index;
     uint64_t needed_index;
     enum peer_image_kind kind;
@@ -238,29 +228,22 @@ struct peer_image {
     struct image_fetch *fetch;
 };
 
-/* By the connection that its messages come on; false while there is none. A request for an image goes
- * out before the peer has said its version. */
-bool peer_knows_backlogs(const struct peers *peers, uint64_t node_id);
-
 /*
- * Fetch the state of node `node_id`: the pieces that are missing in `pieces_path`, or else an image or a
- * backlog into `path`. If an earlier attempt left a part of an image there, which the node still serves,
- * only the rest is sent; otherwise it begins anew. On success `done` is called exactly once:
+ * Fetch from node `node_id` the pieces of its state that are missing in `pieces_path`, or a backlog.
+ * On success `done` is called exactly once:
  *   STATUS_OK           the file is complete, verified and on disk
- *   STATUS_BUSY         the node serves PEER_IMAGES_MAX images already: ask again later
- *   STATUS_NOT_FOUND    the node serves no images
+ *   STATUS_BUSY         the node serves PEER_IMAGES_MAX transfers already: ask again later
+ *   STATUS_NOT_FOUND    the node serves no state
  *   STATUS_UNREACHABLE, STATUS_UNAUTHORIZED
- *   STATUS_TIMEOUT      no byte of the image within dead_ms, once it has begun
+ *   STATUS_TIMEOUT      nothing came within dead_ms
  *   STATUS_CORRUPT      size or checksum differ
  *   STATUS_FULL, STATUS_IO  the file cannot be written, or the connection broke
  *   STATUS_UNKNOWN      cancelled, or peers_close()
- * and after anything but STATUS_OK a part may be there for the next attempt, but for STATUS_CORRUPT and a
- * file that cannot be written. STATUS_NOT_FOUND also when no address of the node is known. On
- * failure, STATUS_NO_MEMORY, STATUS_INVALID, STATUS_FULL or STATUS_IO (the file cannot be made),
- * `done` is never called.
+ * After anything but STATUS_OK, pieces stay for the next attempt, and a backlog is removed. On
+ * failure, such as STATUS_NOT_FOUND if no address of the node is known, `done` is never called.
  */
 MUST_USE struct status peer_image_fetch(struct peers *peers, struct peer_image *image,
-                                        uint64_t node_id, const char *path, peer_image_done done);
+                                        uint64_t node_id, peer_image_done done);
 
 /* Give up; `done` comes with STATUS_UNKNOWN, from the loop. Only between fetch and `done`. */
 void peer_image_cancel(struct peer_image *image);

@@ -21,9 +21,8 @@ static const size_t size_max[FRAME_KIND_COUNT] = {
     [FRAME_IMAGE_DATA] = FRAME_IMAGE_SIZE_MAX,
     [FRAME_IMAGE_END] = FRAME_IMAGE_END_SIZE,
     [FRAME_IMAGE_ASK] = FRAME_IMAGE_ASK_SIZE,
-    [FRAME_IMAGE_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
     [FRAME_CATCH_UP_ASK] = FRAME_CATCH_UP_ASK_SIZE,
-    [FRAME_BACKLOG_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
+    [FRAME_BACKLOG_BEGIN] = FRAME_PROGRESS_SIZE,
     [FRAME_PIECES_BEGIN] = 0,
     [FRAME_PIECES_HELD] = FRAME_IMAGE_SIZE_MAX,
     [FRAME_PIECES_PROGRESS] = FRAME_PROGRESS_SIZE,
@@ -133,23 +132,11 @@ bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose pu
 bool frame_put_ask(struct buffer *out, const struct frame_ask *ask)
 {
     enum frame_kind kind = ask->needed_index > 0 ? FRAME_CATCH_UP_ASK : FRAME_IMAGE_ASK;
-    uint8_t bytes[FRAME_HEADER_SIZE + FRAME_CATCH_UP_ASK_SIZE];
-    uint64_t size = htole64(ask->size);
+    uint8_t bytes[FRAME_HEADER_SIZE + FRAME_CATCH_UP_ASK_SIZE] = {0};
     uint64_t indexes[2] = {htole64(ask->applied_index), htole64(ask->needed_index)};
     frame_header(kind, size_max[kind], bytes);
-    memcpy(bytes + FRAME_HEADER_SIZE, &size, sizeof size);
-    memcpy(bytes + FRAME_HEADER_SIZE + sizeof size, ask->digest, sizeof ask->digest);
     memcpy(bytes + FRAME_HEADER_SIZE + FRAME_IMAGE_ASK_SIZE, indexes, sizeof indexes);
     return buffer_try_append(out, bytes, FRAME_HEADER_SIZE + size_max[kind]);
-}
-
-bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size)
-{
-    uint8_t bytes[FRAME_HEADER_SIZE + FRAME_IMAGE_BEGIN_SIZE];
-    uint64_t little[2] = {htole64(offset), htole64(size)};
-    frame_header(kind, FRAME_IMAGE_BEGIN_SIZE, bytes);
-    memcpy(bytes + FRAME_HEADER_SIZE, little, sizeof little);
-    return buffer_try_append(out, bytes, sizeof bytes);
 }
 
 static bool put_words(struct buffer *out, enum frame_kind kind, uint8_t number, const char *words)
@@ -203,31 +190,28 @@ struct status frame_get_hello(const struct frame *frame, struct frame_hello *out
 struct status frame_get_ask(const struct frame *frame, struct frame_ask *out)
 {
     const uint8_t *bytes = frame->bytes;
-    uint64_t size = 0;
     uint64_t indexes[2] = {0};
     if (frame->size != size_max[frame->kind]) {
-        return fail(STATUS_INVALID, "a request for an image is malformed");
+        return fail(STATUS_INVALID, "a request for the state is malformed");
     }
-    memcpy(&size, bytes, sizeof size);
     memcpy(indexes, bytes + FRAME_IMAGE_ASK_SIZE, frame->size - FRAME_IMAGE_ASK_SIZE);
-    *out = (struct frame_ask){.size = le64toh(size),
-                              .applied_index = le64toh(indexes[0]),
+    *out = (struct frame_ask){.applied_index = le64toh(indexes[0]),
                               .needed_index = le64toh(indexes[1])};
-    memcpy(out->digest, bytes + sizeof size, sizeof out->digest);
     return OK;
 }
 
-struct status frame_get_begin(const struct frame *frame, uint64_t *offset, uint64_t *size)
+struct status frame_get_progress(const struct frame *frame, uint64_t *done_size,
+                                 uint64_t *total_size)
 {
     uint64_t little[2];
-    if (frame->size != FRAME_IMAGE_BEGIN_SIZE) {
-        return fail(STATUS_INVALID, "the beginning of an image is malformed");
+    if (frame->size != FRAME_PROGRESS_SIZE) {
+        return fail(STATUS_INVALID, "the progress of a transfer is malformed");
     }
     memcpy(little, frame->bytes, sizeof little);
-    *offset = le64toh(little[0]);
-    *size = le64toh(little[1]);
-    if (*offset > *size) {
-        return fail(STATUS_INVALID, "an image begins behind its end");
+    *done_size = le64toh(little[0]);
+    *total_size = le64toh(little[1]);
+    if (*done_size > *total_size) {
+        return fail(STATUS_INVALID, "a transfer is beyond its end");
     }
     return OK;
 }

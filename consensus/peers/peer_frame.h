@@ -18,25 +18,24 @@
 #include "base/status.h"
 
 #define FRAME_HEADER_SIZE 8U
-#define FRAME_IMAGE_SIZE_MAX 65536U /* Bytes of an image in one frame. */
+#define FRAME_IMAGE_SIZE_MAX 65536U /* Bytes of a transfer in one frame. */
 #define FRAME_TEXT_SIZE_MAX 200U    /* Bytes of a refusal's words. */
 
 enum frame_kind {
     FRAME_NONE,
-    FRAME_HELLO,       /* First in both directions: struct frame_hello. */
-    FRAME_REFUSED,     /* u8 enum frame_refusal, then words for an operator. The last one. */
-    FRAME_PING,        /* Empty; answered by PONG. */
-    FRAME_PONG,        /* Empty. */
-    FRAME_MESSAGE,     /* raft_wire.h. */
-    FRAME_IMAGE_DATA,  /* Some bytes of an image. */
-    FRAME_IMAGE_END,   /* SHA-256 of all of them, u64 their size. */
-    FRAME_IMAGE_ASK,   /* u64 bytes that the asker has, SHA-256 of them. */
-    FRAME_IMAGE_BEGIN, /* u64 bytes that are not sent again, u64 size of the image. */
-    /* From FRAME_BACKLOG_VERSION on: */
-    FRAME_CATCH_UP_ASK,  /* As IMAGE_ASK, then u64 index applied, u64 index needed. */
-    FRAME_BACKLOG_BEGIN, /* As IMAGE_BEGIN, but what follows is a backlog (backlog.h). */
-    /* From FRAME_PIECES_VERSION on. The acceptor answers either request with PIECES_BEGIN instead of
-     * IMAGE_BEGIN. The opener sends PIECES_HELD, and gets PROGRESS and DATA, and then END. */
+    FRAME_HELLO,      /* First in both directions: struct frame_hello. */
+    FRAME_REFUSED,    /* u8 enum frame_refusal, then words for an operator. The last one. */
+    FRAME_PING,       /* Empty; answered by PONG. */
+    FRAME_PONG,       /* Empty. */
+    FRAME_MESSAGE,    /* raft_wire.h. */
+    FRAME_IMAGE_DATA, /* Some bytes of a backlog (backlog.h). */
+    FRAME_IMAGE_END,  /* SHA-256 of all of them, u64 their size. */
+    FRAME_IMAGE_ASK,  /* 40 bytes that are sent as zeros and ignored. It asks for pieces. */
+    /* As IMAGE_ASK, then u64 index applied, u64 index needed. It accepts a backlog, too. Kind 9 is
+     * of earlier versions. */
+    FRAME_CATCH_UP_ASK = 10,
+    FRAME_BACKLOG_BEGIN, /* u64 zero, u64 size of the backlog. IMAGE_DATA and IMAGE_END follow. */
+    /* After PIECES_BEGIN the opener sends PIECES_HELD, and gets PROGRESS and DATA, and then END. */
     FRAME_PIECES_BEGIN,    /* Empty. */
     FRAME_PIECES_HELD,     /* Some bytes that say what the opener holds. Empty: that was all. */
     FRAME_PIECES_PROGRESS, /* u64 bytes of the state that are done, u64 its size. */
@@ -51,7 +50,7 @@ enum frame_kind {
 
 enum frame_purpose {
     PURPOSE_MESSAGES = 1, /* The opener sends raft messages. */
-    PURPOSE_IMAGE,        /* The opener is sent the state; it says first how much it has. */
+    PURPOSE_IMAGE,        /* The opener is sent the state, or a backlog. */
 };
 
 enum frame_refusal {
@@ -72,14 +71,12 @@ enum frame_refusal {
 #else
 #define FRAME_HELLO_VERSION 3U
 #endif
-#define FRAME_HELLO_VERSION_MIN 1U
-#define FRAME_BACKLOG_VERSION 2U
-#define FRAME_PIECES_VERSION 3U
+#define FRAME_HELLO_VERSION_MIN 3U
 #define FRAME_PROGRESS_SIZE 16U
 #define FRAME_CATCH_UP_ASK_SIZE 56U
+#define FRAME_DIGEST_SIZE 32U
 #define FRAME_IMAGE_END_SIZE 40U
 #define FRAME_IMAGE_ASK_SIZE 40U
-#define FRAME_IMAGE_BEGIN_SIZE 16U
 
 struct frame_hello {
     unsigned version;
@@ -88,8 +85,6 @@ struct frame_hello {
 };
 
 struct frame_ask {
-    uint64_t size;
-    uint8_t digest[32];
     uint64_t applied_index;
     uint64_t needed_index; /* 0: it is an IMAGE_ASK. */
 };
@@ -126,11 +121,10 @@ void frame_header(enum frame_kind kind, size_t size, uint8_t out[FRAME_HEADER_SI
 bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose purpose,
                      const char *address);
 bool frame_put_ask(struct buffer *out, const struct frame_ask *ask);
-bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size);
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words);
 bool frame_put_failures(struct buffer *out, unsigned count, const char *words);
 
-/* The bytes of a FRAME_PIECES_PROGRESS, which frame_get_begin() reads. */
+/* The bytes of a FRAME_PIECES_PROGRESS or FRAME_BACKLOG_BEGIN. */
 void frame_put_progress(uint8_t out[FRAME_PROGRESS_SIZE], uint64_t done_size, uint64_t total_size);
 
 /* The bytes of a frame of that kind. */
@@ -139,7 +133,8 @@ MUST_USE struct status frame_get_hello(const struct frame *frame, struct frame_h
 /* The same for the acceptor's, whose version must be one that is spoken here. */
 MUST_USE struct status frame_get_welcome(const struct frame *frame, struct frame_hello *out);
 MUST_USE struct status frame_get_ask(const struct frame *frame, struct frame_ask *out);
-MUST_USE struct status frame_get_begin(const struct frame *frame, uint64_t *offset, uint64_t *size);
+MUST_USE struct status frame_get_progress(const struct frame *frame, uint64_t *done_size,
+                                          uint64_t *total_size);
 MUST_USE struct status frame_get_failures(const struct frame *frame, unsigned *count,
                                           struct status *reason);
 

@@ -1,14 +1,14 @@
 /*
  * The peer network: fetching another node's state into a file. The other node chooses how it travels.
  *
- *    LOOKING --the part of an image is known--> CONNECTING --TLS, id--> ASKING --their HELLO--> WAITING
+ *    CONNECTING --TLS, id--> ASKING --their HELLO--> WAITING
  *
  *    WAITING --PIECES_BEGIN--> SURVEYING --all held is said--> PIECES --END--+
- *            --IMAGE_BEGIN or BACKLOG_BEGIN---------------> RECEIVING --END--+--> FINISHING --> ENDING
+ *            --BACKLOG_BEGIN------------------------------> RECEIVING --END--+--> FINISHING --> ENDING
  *
  * A failure leads to ENDING, too. The caller is answered when the stream, the file and the sink are all gone.
  *
- * The other node answers our pings while it writes an image, and while either end reads its store for pieces.
+ * The other node answers our pings while either end reads its store for pieces.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -29,7 +29,6 @@
 #define FURTHER_SIZE ((uint64_t)16 << 20U)
 
 enum fetch_state {
-    FETCH_LOOKING,
     FETCH_CONNECTING,
     FETCH_ASKING,
     FETCH_WAITING,
@@ -47,15 +46,12 @@ struct image_fetch {
     uint64_t node_id;
     enum fetch_state state;
     struct stream *stream;   /* NULL once closed. */
-    struct image_file *file; /* NULL once closed. */
+    struct image_file *file; /* NULL without a backlog, and once closed. */
     struct piece_sink *sink; /* NULL without pieces, and once closed. */
     struct frame_reader reader;
     uint64_t alive_at_ms;
-    struct frame_ask ask; /* With the part that an earlier attempt has left. */
-    uint64_t offset;      /* Not sent again. */
     struct transfer_meter meter;
     bool paused; /* The file does not keep up. */
-    bool complete;
     struct status result;
 };
 
@@ -77,7 +73,6 @@ static void answer_if_gone(struct image_fetch *fetch)
         at = &(*at)->next;
     }
     *at = fetch->next;
-    peers->statistics.images_fetched += fetch->complete;
     frame_reader_release(&fetch->reader);
     fetch->image->fetch = NULL;
     fetch->image->done(fetch->image, fetch->result);
@@ -110,23 +105,13 @@ static void end(struct image_fetch *fetch, struct status result)
         stream_close(fetch->stream);
     }
     if (fetch->sink != NULL) {
-        piece_sink_close(fetch->sink, on_sink_closed); /* The file has been closed before. */
-    } else {
-        image_file_close(fetch->file, result.code != STATUS_CORRUPT, on_file_closed);
+        piece_sink_close(fetch->sink, on_sink_closed);
+    } else if (fetch->file != NULL) {
+        image_file_close(fetch->file, on_file_closed);
     }
 }
 
 /* ---- What the file or the sink says ---- */
-
-static void connect_to_it(struct image_fetch *fetch);
-
-static void on_file_looked(void *context, uint64_t size, const uint8_t digest[IMAGE_DIGEST_SIZE])
-{
-    struct image_fetch *fetch = context;
-    fetch->ask.size = size;
-    memcpy(fetch->ask.digest, digest, IMAGE_DIGEST_SIZE);
-    connect_to_it(fetch);
-}
 
 static void on_file_progress(void *context, struct status status)
 {
@@ -142,13 +127,10 @@ static void on_file_progress(void *context, struct status status)
 
 static void on_file_finished(void *context, struct status status)
 {
-    struct image_fetch *fetch = context;
-    fetch->complete = !failed(status);
-    end(fetch, status);
+    end(context, status);
 }
 
 static const struct image_file_handlers file_handlers = {
-    .on_looked = on_file_looked,
     .on_progress = on_file_progress,
     .on_finished = on_file_finished,
 };
@@ -221,11 +203,10 @@ static void on_open(struct stream *stream, void *context)
     }
     fetch->state = FETCH_ASKING;
     fetch->alive_at_ms = now(fetch);
-    fetch->ask.applied_index = fetch->image->applied_index;
-    fetch->ask.needed_index = fetch->image->needed_index;
-    struct status status = fail(STATUS_NO_MEMORY, "ask for an image");
+    const struct frame_ask ask = {fetch->image->applied_index, fetch->image->needed_index};
+    struct status status = fail(STATUS_NO_MEMORY, "ask for the state");
     if (frame_put_hello(&hello, FRAME_HELLO_VERSION, PURPOSE_IMAGE, fetch->peers->address) &&
-        frame_put_ask(&hello, &fetch->ask)) {
+        frame_put_ask(&hello, &ask)) {
         struct slice piece = buffer_slice(&hello);
         status = stream_write(stream, &piece, 1);
     }
@@ -235,39 +216,25 @@ static void on_open(struct stream *stream, void *context)
     }
 }
 
-static void tell(const struct image_fetch *fetch)
+static struct status on_backlog_begin(struct image_fetch *fetch, const struct frame *frame)
 {
-    const unsigned long long total = fetch->meter.total_size;
     char words[WORDS_SIZE];
-    if (fetch->image->kind == PEER_BACKLOG) {
-        (void)snprintf(words, sizeof words, "receiving a backlog of %llu bytes", total);
-    } else if (fetch->offset > 0) {
-        (void)snprintf(words, sizeof words, "receiving an image, from byte %llu of %llu on",
-                       (unsigned long long)fetch->offset, total);
-    } else {
-        (void)snprintf(
-            words, sizeof words, "receiving an image of %llu bytes%s", total,
-            fetch->ask.size > 0 ? "; the part that was here is of another, and thrown away" : "");
-    }
-    peers_say(fetch->peers, fetch->node_id, words);
-}
-
-static struct status on_begin(struct image_fetch *fetch, const struct frame *frame)
-{
+    uint64_t done_size = 0;
     uint64_t total_size = 0;
-    struct status status = frame_get_begin(frame, &fetch->offset, &total_size);
-    if (!failed(status) && fetch->offset != 0 && fetch->offset != fetch->ask.size) {
-        status = fail(STATUS_INVALID, "an image goes on where nothing ended");
+    struct status status = frame_get_progress(frame, &done_size, &total_size);
+    if (!failed(status)) {
+        status = image_file_open(fetch->peers->options.loop, fetch->image->backlog_path,
+                                 &file_handlers, fetch, &fetch->file);
     }
     if (failed(status)) {
         return status;
     }
     fetch->state = FETCH_RECEIVING;
-    fetch->image->kind = frame->kind == FRAME_BACKLOG_BEGIN ? PEER_BACKLOG : PEER_IMAGE;
-    note_progress(fetch, fetch->offset, total_size);
-    fetch->peers->statistics.images_resumed += fetch->offset > 0;
-    image_file_begin(fetch->file, fetch->offset > 0);
-    tell(fetch);
+    fetch->image->kind = PEER_BACKLOG;
+    note_progress(fetch, 0, total_size);
+    (void)snprintf(words, sizeof words, "receiving a backlog of %llu bytes",
+                   (unsigned long long)total_size);
+    peers_say(fetch->peers, fetch->node_id, words);
     return OK;
 }
 
@@ -289,7 +256,6 @@ static struct status on_pieces_begin(struct image_fetch *fetch)
     }
     fetch->state = FETCH_SURVEYING;
     fetch->image->kind = PEER_PIECES;
-    image_file_close(fetch->file, false, on_file_closed);
     tell_failures(fetch);
     peers_say(fetch->peers, fetch->node_id, "receiving the pieces of the state that are missing");
     return OK;
@@ -299,19 +265,19 @@ static struct status on_pieces_progress(struct image_fetch *fetch, const struct 
 {
     uint64_t done_size = 0;
     uint64_t total_size = 0;
-    const struct status status = frame_get_begin(frame, &done_size, &total_size);
+    const struct status status = frame_get_progress(frame, &done_size, &total_size);
     if (!failed(status)) {
         note_progress(fetch, done_size, total_size);
     }
     return status;
 }
 
-static struct status add_to_image(struct image_fetch *fetch, struct slice bytes, bool *full)
+static struct status add_to_backlog(struct image_fetch *fetch, struct slice bytes, bool *full)
 {
     const struct transfer_meter *meter = &fetch->meter;
     fetch->alive_at_ms = now(fetch);
     if (bytes.size > meter->total_size - meter->done_size) {
-        return fail(STATUS_CORRUPT, "an image is larger than it was said to be");
+        return fail(STATUS_CORRUPT, "a backlog is larger than it was said to be");
     }
     note_progress(fetch, meter->done_size + bytes.size, meter->total_size);
     return image_file_add(fetch->file, bytes, full);
@@ -324,7 +290,7 @@ static struct status on_data(struct image_fetch *fetch, const struct frame *fram
     fetch->peers->statistics.bytes_received += FRAME_HEADER_SIZE + frame->size;
     const struct status status = fetch->state == FETCH_PIECES
                                      ? piece_sink_add(fetch->sink, bytes, &full)
-                                     : add_to_image(fetch, bytes, &full);
+                                     : add_to_backlog(fetch, bytes, &full);
     if (!failed(status) && full && !fetch->paused) {
         fetch->paused = true;
         stream_pause(fetch->stream);
@@ -332,13 +298,13 @@ static struct status on_data(struct image_fetch *fetch, const struct frame *fram
     return status;
 }
 
-static struct status on_image_end(struct image_fetch *fetch, const struct frame *frame)
+static struct status on_backlog_end(struct image_fetch *fetch, const struct frame *frame)
 {
     uint64_t size = 0;
     if (frame->size != FRAME_IMAGE_END_SIZE) {
-        return fail(STATUS_INVALID, "the end of an image is malformed");
+        return fail(STATUS_INVALID, "the end of a backlog is malformed");
     }
-    memcpy(&size, (const uint8_t *)frame->bytes + 32, sizeof size);
+    memcpy(&size, (const uint8_t *)frame->bytes + FRAME_DIGEST_SIZE, sizeof size);
     fetch->state = FETCH_FINISHING;
     image_file_finish(fetch->file, le64toh(size), frame->bytes);
     return OK;
@@ -357,8 +323,7 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
             fetch->state = FETCH_WAITING;
         }
         return status;
-    case FRAME_IMAGE_BEGIN:
-    case FRAME_BACKLOG_BEGIN: return on_begin(fetch, frame);
+    case FRAME_BACKLOG_BEGIN: return on_backlog_begin(fetch, frame);
     case FRAME_PIECES_BEGIN: return on_pieces_begin(fetch);
     case FRAME_PIECES_PROGRESS: return on_pieces_progress(fetch, frame);
     case FRAME_PIECES_DATA:
@@ -367,7 +332,7 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
         fetch->state = FETCH_FINISHING;
         piece_sink_finish(fetch->sink);
         return OK;
-    case FRAME_IMAGE_END: return on_image_end(fetch, frame);
+    case FRAME_IMAGE_END: return on_backlog_end(fetch, frame);
     case FRAME_NONE:
     case FRAME_PING:
     case FRAME_PONG:
@@ -386,8 +351,8 @@ static unsigned allowed_frames(enum fetch_state state)
     switch (state) {
     case FETCH_ASKING: return FRAME_BIT(FRAME_HELLO) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_WAITING:
-        return FRAME_BIT(FRAME_IMAGE_BEGIN) | FRAME_BIT(FRAME_BACKLOG_BEGIN) |
-               FRAME_BIT(FRAME_PIECES_BEGIN) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
+        return FRAME_BIT(FRAME_BACKLOG_BEGIN) | FRAME_BIT(FRAME_PIECES_BEGIN) |
+               FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_SURVEYING: return FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_PIECES:
         return FRAME_BIT(FRAME_PIECES_PROGRESS) | FRAME_BIT(FRAME_PIECES_DATA) |
@@ -395,7 +360,6 @@ static unsigned allowed_frames(enum fetch_state state)
     case FETCH_RECEIVING:
         return FRAME_BIT(FRAME_IMAGE_DATA) | FRAME_BIT(FRAME_IMAGE_END) | FRAME_BIT(FRAME_PONG) |
                FRAME_BIT(FRAME_REFUSED);
-    case FETCH_LOOKING:
     case FETCH_CONNECTING:
     case FETCH_FINISHING:
     case FETCH_ENDING: break;
@@ -409,7 +373,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     const uint64_t received_size = fetch->peers->statistics.bytes_received;
     (void)stream;
     if (fetch->state != FETCH_RECEIVING) {
-        fetch->alive_at_ms = now(fetch); /* Once an image has begun, only its bytes count. */
+        fetch->alive_at_ms = now(fetch); /* Once a backlog has begun, only its bytes count. */
     }
     while (bytes.size > 0 && allowed_frames(fetch->state) != 0) {
         struct frame frame;
@@ -477,7 +441,7 @@ struct image_fetch *image_fetch_tick(struct image_fetch *fetch, uint64_t now_ms)
 void image_fetch_cancel_all(struct peers *peers)
 {
     for (struct image_fetch *fetch = peers->fetches; fetch != NULL; fetch = fetch->next) {
-        end(fetch, fail(STATUS_UNKNOWN, "fetch an image: the peer network is closing"));
+        end(fetch, fail(STATUS_UNKNOWN, "fetch the state: the peer network is closing"));
     }
 }
 
@@ -490,40 +454,19 @@ struct image_fetch *image_fetch_progress(const struct image_fetch *fetch, struct
 
 /* ---- The beginning ---- */
 
-static void connect_to_it(struct image_fetch *fetch)
-{
-    fetch->state = FETCH_CONNECTING;
-    struct status status =
-        peers_connect(fetch->peers, fetch->node_id, NULL, &handlers, fetch, &fetch->stream);
-    if (failed(status)) {
-        end(fetch, status);
-    }
-}
-
-bool peer_knows_backlogs(const struct peers *peers, uint64_t node_id)
-{
-    for (const struct link *link = peers->links; link != NULL; link = link->next) {
-        if (link->node_id == node_id && link->state == LINK_MESSAGES) {
-            return link->version >= FRAME_BACKLOG_VERSION;
-        }
-    }
-    return false;
-}
-
 struct status peer_image_fetch(struct peers *peers, struct peer_image *image, uint64_t node_id,
-                               const char *path, peer_image_done done)
+                               peer_image_done done)
 {
     struct image_fetch *fetch =
         fault_fires(FAULT_IMAGE_FETCH) ? NULL : alloc_try_zeroed(1, sizeof *fetch);
     if (fetch == NULL) {
-        return fail(STATUS_NO_MEMORY, "fetch an image");
+        return fail(STATUS_NO_MEMORY, "fetch the state");
     }
     *fetch = (struct image_fetch){.peers = peers, .image = image, .node_id = node_id};
-    struct status status =
-        image_file_open(peers->options.loop, path, &file_handlers, fetch, &fetch->file);
+    struct status status = peers_connect(peers, node_id, NULL, &handlers, fetch, &fetch->stream);
     if (failed(status)) {
         free(fetch);
-        return wrap(status, "fetch an image");
+        return status;
     }
     image->done = done;
     image->fetch = fetch;
@@ -536,6 +479,6 @@ struct status peer_image_fetch(struct peers *peers, struct peer_image *image, ui
 void peer_image_cancel(struct peer_image *image)
 {
     if (image->fetch != NULL) {
-        end(image->fetch, fail(STATUS_UNKNOWN, "fetch an image: cancelled"));
+        end(image->fetch, fail(STATUS_UNKNOWN, "fetch the state: cancelled"));
     }
 }

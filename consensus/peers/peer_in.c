@@ -1,7 +1,7 @@
 /*
  * The peer network: connections we accept.
  *
- *    SHAKING --TLS, allowed--> GREETED --HELLO--> MESSAGES | ASKING --ASK--> IMAGE | PIECES --> ENDING --> gone
+ *    SHAKING --TLS, allowed--> GREETED --HELLO--> MESSAGES | ASKING --ASK--> SERVED --> ENDING --> gone
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -93,11 +93,11 @@ static void replace_older(struct link *newer)
     }
 }
 
-static void welcome(struct link *link)
+void link_welcome(struct link *link, enum frame_purpose purpose)
 {
     struct buffer frame = {0};
     struct status status = fail(STATUS_NO_MEMORY, "greet a peer");
-    if (frame_put_hello(&frame, link->version, PURPOSE_MESSAGES, "")) {
+    if (frame_put_hello(&frame, link->version, purpose, "")) {
         struct slice piece = buffer_slice(&frame);
         status = stream_write(link->stream, &piece, 1);
     }
@@ -128,7 +128,7 @@ static void on_hello(struct link *link, const struct frame *frame)
     }
     link->state = LINK_MESSAGES;
     replace_older(link);
-    welcome(link);
+    link_welcome(link, PURPOSE_MESSAGES);
 }
 
 static struct status on_ask(struct link *link, const struct frame *frame)
@@ -136,7 +136,7 @@ static struct status on_ask(struct link *link, const struct frame *frame)
     struct frame_ask ask;
     struct status status = frame_get_ask(frame, &ask);
     if (!failed(status)) {
-        link->state = LINK_IMAGE;
+        link->state = LINK_SERVED;
         image_source_begin(link, &ask);
     }
     return status;
@@ -190,7 +190,7 @@ static struct status on_frame(struct link *link, struct frame *frame)
     case FRAME_IMAGE_ASK:
     case FRAME_CATCH_UP_ASK: return on_ask(link, frame);
     case FRAME_PIECES_HELD:
-        return piece_source_on_held(link, (struct slice){frame->bytes, frame->size});
+        return image_source_on_held(link, (struct slice){frame->bytes, frame->size});
     case FRAME_FAILURES: return on_failures(link, frame);
     case FRAME_PING: return pong(link);
     case FRAME_NONE:
@@ -198,7 +198,6 @@ static struct status on_frame(struct link *link, struct frame *frame)
     case FRAME_PONG:
     case FRAME_IMAGE_DATA:
     case FRAME_IMAGE_END:
-    case FRAME_IMAGE_BEGIN:
     case FRAME_BACKLOG_BEGIN:
     case FRAME_PIECES_BEGIN:
     case FRAME_PIECES_PROGRESS:
@@ -215,8 +214,7 @@ static unsigned allowed_frames(enum link_state state)
     case LINK_GREETED: return FRAME_BIT(FRAME_HELLO);
     case LINK_MESSAGES: return FRAME_BIT(FRAME_MESSAGE) | FRAME_BIT(FRAME_PING);
     case LINK_ASKING: return FRAME_BIT(FRAME_IMAGE_ASK) | FRAME_BIT(FRAME_CATCH_UP_ASK);
-    case LINK_IMAGE: return FRAME_BIT(FRAME_PING);
-    case LINK_PIECES:
+    case LINK_SERVED:
         return FRAME_BIT(FRAME_PING) | FRAME_BIT(FRAME_PIECES_HELD) | FRAME_BIT(FRAME_FAILURES);
     case LINK_SHAKING:
     case LINK_ENDING: break;
@@ -228,7 +226,7 @@ static unsigned allowed_frames(enum link_state state)
 static void note_bytes(struct link *link)
 {
     struct peers *peers = link->peers;
-    if (link->state == LINK_IMAGE || link->state == LINK_PIECES) {
+    if (link->state == LINK_SERVED) {
         peer_out_note_life(peers, link->node_id);
     }
     if (link->state != LINK_MESSAGES || link->reader.frame.kind != FRAME_MESSAGE) {
@@ -266,8 +264,6 @@ static void on_drain(struct stream *stream, void *context)
     (void)stream;
     if (link->source != NULL) {
         image_source_on_drain(link);
-    } else if (link->pieces != NULL) {
-        piece_source_on_drain(link);
     }
 }
 
@@ -287,8 +283,6 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     (void)stream;
     if (link->source != NULL) {
         image_source_end(link);
-    } else if (link->pieces != NULL) {
-        piece_source_end(link);
     }
     if (link->unknown) {
         become_known(link);
@@ -316,8 +310,7 @@ void link_tick(struct link *link, uint64_t now_ms)
 {
     const struct peers_options *options = &link->peers->options;
     bool greeting = link->state == LINK_GREETED || link->state == LINK_ASKING;
-    bool silent =
-        link->state == LINK_MESSAGES || link->state == LINK_IMAGE || link->state == LINK_PIECES;
+    bool silent = link->state == LINK_MESSAGES || link->state == LINK_SERVED;
     unsigned patience_ms = greeting ? options->handshake_timeout_ms : options->dead_ms;
     if ((greeting || silent) && now_ms - link->alive_at_ms > patience_ms) {
         link_end(link, fail(STATUS_TIMEOUT, "nothing was heard for %u ms", patience_ms));

@@ -52,14 +52,12 @@ enum link_state {
     LINK_SHAKING, /* TLS; counts against PEER_UNKNOWN_MAX. */
     LINK_GREETED, /* The peer is known; its HELLO is awaited. */
     LINK_MESSAGES,
-    LINK_ASKING, /* Wants an image; its FRAME_IMAGE_ASK is awaited. */
-    LINK_IMAGE,
-    LINK_PIECES,
+    LINK_ASKING, /* Wants the state; its request is awaited. */
+    LINK_SERVED,
     LINK_ENDING,
 };
 
 struct image_source;
-struct piece_source;
 
 /* A connection we accepted. */
 struct link {
@@ -75,8 +73,7 @@ struct link {
     char address[ADDRESS_SIZE]; /* What the peer told. */
     uint64_t alive_at_ms;
     uint64_t ponged_at_ms;
-    struct image_source *source; /* LINK_IMAGE. */
-    struct piece_source *pieces; /* LINK_PIECES. */
+    struct image_source *source; /* LINK_SERVED. */
 };
 
 struct image_fetch;
@@ -152,6 +149,9 @@ void peer_out_free_all(struct peers *peers);
 void peer_in_on_connection(struct listener *listener, void *context);
 void link_tick(struct link *link, uint64_t now_ms);
 
+/* Answer the opener's HELLO. A failure ends the link. */
+void link_welcome(struct link *link, enum frame_purpose purpose);
+
 /* Cut at once. */
 void link_end(struct link *link, struct status reason);
 
@@ -160,22 +160,13 @@ void link_refuse(struct link *link, enum frame_refusal refusal, const char *word
 
 /* ---- peer_image_serve.c ---- */
 
-/* The link's opener wants the state: serve it a backlog, pieces or an image. */
+/* The link's opener wants the state: serve it a backlog or pieces. */
 void image_source_begin(struct link *link, const struct frame_ask *ask);
+MUST_USE struct status image_source_on_held(struct link *link, struct slice part);
 void image_source_on_drain(struct link *link);
 /* The link is closed. */
 void image_source_end(struct link *link);
 struct peer_transfer image_source_progress(const struct link *link);
-
-/* ---- peer_piece_serve.c ---- */
-
-/* Move the link to LINK_PIECES. STATUS_NO_MEMORY. */
-MUST_USE struct status piece_source_begin(struct link *link);
-MUST_USE struct status piece_source_on_held(struct link *link, struct slice part);
-void piece_source_on_drain(struct link *link);
-/* The link is closed. */
-void piece_source_end(struct link *link);
-struct peer_transfer piece_source_progress(const struct link *link);
 
 /* ---- peer_image_fetch.c ---- */
 

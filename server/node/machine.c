@@ -111,12 +111,6 @@ static struct status machine_snapshot(void *context, uint64_t index, struct buff
     return machine_manifest(daemon->store, index, manifest);
 }
 
-static struct status machine_image_write(void *context, int fd)
-{
-    struct daemon *daemon = context;
-    return store_image_write(daemon->store, fd);
-}
-
 static bool machine_allows_compression(void *context)
 {
     const struct daemon *daemon = context;
@@ -197,7 +191,6 @@ struct machine machine_of(struct daemon *daemon)
         .applied_index = machine_applied_index,
         .snapshot = machine_snapshot,
         .pieces = &machine_pieces_of_store,
-        .image_write = machine_image_write,
         .size = machine_size,
         .image_install = machine_image_install,
         .room = machine_room,

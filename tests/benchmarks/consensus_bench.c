@@ -84,14 +84,6 @@ static struct status snapshot(void *context, uint64_t index, struct buffer *mani
     return OK;
 }
 
-static struct status image_write(void *context, int fd)
-{
-    struct node *node = context;
-    return write(fd, &node->applied, sizeof node->applied) == (ssize_t)sizeof node->applied
-               ? OK
-               : fail(STATUS_IO, "image");
-}
-
 static struct status image_install(void *context, const char *path, struct slice manifest)
 {
     (void)path;
@@ -145,7 +137,6 @@ static void open_node(struct node *node, uv_loop_t *loop, bool bootstrap)
                     .apply = apply,
                     .applied_index = applied_index,
                     .snapshot = snapshot,
-                    .image_write = image_write,
                     .image_install = image_install,
                     .address_of = address_of,
                     .peer_allowed = peer_allowed},

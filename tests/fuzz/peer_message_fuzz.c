@@ -137,10 +137,9 @@ static void try_frame(const struct frame *frame)
         fuzz_must(failed(frame_get_failures(frame, &count, &reason)) ||
                       slice_is_text(slice_of(reason.message)),
                   "a failure is told in words");
-    } else if ((frame->kind == FRAME_IMAGE_BEGIN || frame->kind == FRAME_BACKLOG_BEGIN ||
-                frame->kind == FRAME_PIECES_PROGRESS) &&
-               !failed(frame_get_begin(frame, &offset, &size))) {
-        fuzz_must(offset <= size, "an image begins before its end");
+    } else if ((frame->kind == FRAME_BACKLOG_BEGIN || frame->kind == FRAME_PIECES_PROGRESS) &&
+               !failed(frame_get_progress(frame, &offset, &size))) {
+        fuzz_must(offset <= size, "a transfer is before its end");
     }
 }
 
@@ -184,7 +183,7 @@ static void try_frames(struct slice bytes)
               "frames are the same however they come");
 }
 
-/* What a connection begins with, and an image. */
+/* What a connection begins with, and a backlog. */
 static void try_connection(struct fuzz_input *input)
 {
     static const uint8_t digest[32] = {1};
@@ -193,9 +192,12 @@ static void try_connection(struct fuzz_input *input)
     struct buffer frames = {0};
     unsigned which = fuzz_u8(input);
     bool good = (which & 1U) == 0 || frame_put_hello(&frames, 1, PURPOSE_IMAGE, "192.0.2.1:7671");
-    const struct frame_ask ask = {.size = 4711, .needed_index = which / 128U};
+    const struct frame_ask ask = {.applied_index = 4711, .needed_index = which / 128U};
     good = good && ((which & 2U) == 0 || frame_put_ask(&frames, &ask));
-    good = good && ((which & 4U) == 0 || frame_put_begin(&frames, FRAME_IMAGE_BEGIN, 1, 4711));
+    uint8_t begin[FRAME_HEADER_SIZE + FRAME_PROGRESS_SIZE];
+    frame_header(FRAME_BACKLOG_BEGIN, FRAME_PROGRESS_SIZE, begin);
+    frame_put_progress(begin + FRAME_HEADER_SIZE, 0, 4711);
+    good = good && ((which & 4U) == 0 || buffer_try_append(&frames, begin, sizeof begin));
     good = good && ((which & 8U) == 0 || frame_put_refused(&frames, REFUSAL_BUSY, "too many"));
     frame_header((enum frame_kind)(fuzz_u8(input) % FRAME_KIND_COUNT), 16, header);
     good = good && buffer_try_append(&frames, header, sizeof header) &&

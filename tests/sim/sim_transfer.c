@@ -2,21 +2,17 @@
  * State transfers between the stores of simulated nodes, by the product's sender and receiver.
  *
  * A transfer moves on whenever the leader's offer arrives. So between two steps the sender's state changes, either end
- * may crash, and another node may lead. The file that a transfer leaves is there for the next one. Some transfers are
- * images, as between members of two releases.
+ * may crash, and another node may lead. The file that a transfer leaves is there for the next one.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "sim.h"
 #include "store/store.h"
 #include "store/transfer.h"
 
-#define IMAGE_ONE_IN 8U
 #define PAUSE_ONE_IN 3U
 #define PAUSED_SIZE_MAX 4096U
 
@@ -74,16 +70,6 @@ static bool carry(struct sim_node *to, size_t size)
     return !failed(status);
 }
 
-static void write_image(struct sim_node *from, const char *path)
-{
-    const int fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (fd < 0) {
-        abort();
-    }
-    must(store_image_write(from->store, fd), "write an image");
-    (void)close(fd);
-}
-
 bool transfer_step(struct sim_node *to, struct sim_node *from, uint64_t index_min, unsigned chance)
 {
     char path[SIM_PATH_SIZE];
@@ -91,20 +77,16 @@ bool transfer_step(struct sim_node *to, struct sim_node *from, uint64_t index_mi
     if (to->transfer_from != from) {
         end(to);
     }
-    if (to->sender == NULL && chance % IMAGE_ONE_IN == 0) {
-        write_image(from, path);
-    } else {
-        const bool pauses = to->sender == NULL && chance % PAUSE_ONE_IN == 0;
-        if (to->sender == NULL) {
-            begin(to, from, path);
-        }
-        if (pauses && carry(to, chance % PAUSED_SIZE_MAX + 1)) {
-            return false;
-        }
-        while (carry(to, PAUSED_SIZE_MAX)) {
-        }
-        must(transfer_receiver_finish(to->receiver), "finish a transfer");
+    const bool pauses = to->sender == NULL && chance % PAUSE_ONE_IN == 0;
+    if (to->sender == NULL) {
+        begin(to, from, path);
     }
+    if (pauses && carry(to, chance % PAUSED_SIZE_MAX + 1)) {
+        return false;
+    }
+    while (carry(to, PAUSED_SIZE_MAX)) {
+    }
+    must(transfer_receiver_finish(to->receiver), "finish a transfer");
     transfer_break(to);
     /* A transfer that had settled before its pause can be older than the offer that has come since. */
     const struct status status = store_image_install(to->store, path, index_min);

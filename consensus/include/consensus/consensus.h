@@ -107,19 +107,14 @@ struct machine {
      */
     struct status (*snapshot)(void *context, uint64_t index, struct buffer *manifest);
 
-    /* NULL: the state travels as an image, on all members. */
+    /* NULL: a member that falls behind the log never catches up. */
     const struct machine_pieces *pieces;
 
-    /* For a member that is too old for pieces. Write a consistent image of the state, at or above the
-     * last snapshot's index, to `fd`, which may be a pipe, and a write to it fail with EPIPE. Called on
-     * a worker thread, while the loop goes on. */
-    struct status (*image_write)(void *context, int fd);
-
-    /* May be NULL. About how many bytes an image would have. */
+    /* May be NULL. About how many bytes the state has. */
     uint64_t (*size)(void *context);
 
-    /* Replace the state by the file `path`, which was built from pieces or received as an image, and
-     * satisfies `manifest`. The old state must survive a failure or a crash half way. */
+    /* Replace the state by the file `path`, which was built from pieces and satisfies `manifest`.
+     * The old state must survive a failure or a crash half way. */
     struct status (*image_install)(void *context, const char *path, struct slice manifest);
 
     /*
@@ -435,7 +430,6 @@ struct consensus_status {
     uint64_t snapshots_installed;
     uint64_t snapshot_time_us_max; /* The longest that taking one has kept the loop. */
     uint64_t install_time_us_max;  /* The same of installing an image. */
-    uint64_t images_resumed;       /* Fetches that began behind what was there already. */
     uint64_t peer_bytes_sent;
     uint64_t peer_bytes_received;
 };

@@ -59,8 +59,8 @@ DEEDS = {
 }
 # Truncating a log wants leaders that disagree, and removing a segment wants more spares than a small
 # log makes: wal_crash_test and the simulation come by these. Damage, rebuilding, the
-# cluster key, the mailbox and response actions have tests of their own. Only a member before 0.7.0 is sent an image:
-# peer_image_test and image_test fail those steps. transfer_kills_test changes the state during a transfer.
+# cluster key, the mailbox and response actions have tests of their own. peer_image_test fails the steps of a backlog,
+# and image_test those of a recovery's image. transfer_kills_test changes the state during a transfer.
 NOT_HERE = ("wal.truncate", "wal.unlink", "store.diverge", "store.image.write", "image.serve", "image.write",
             "image.sync", "store.piece.spool")
 NOT_HERE_PREFIXES = ("rebuild.", "succession.", "key.", "saved.", "action.", "mailbox.")

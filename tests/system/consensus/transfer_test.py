@@ -14,11 +14,8 @@ from testenv.catchup import (MIB, Filler, backlog_size, caught_up, images_in_log
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.disk import Disk
 from testenv.ledger import check_replicas
-from testenv.releases import release_build
+from testenv.releases import PREVIOUS, release_build
 from testenv.wait import check, check_equal, wait_for
-
-LOG_MAX_MIB = 16
-IMAGE_MIB = 12  # And about as many seconds in which the test can interrupt it.
 
 
 def wait_caught_up(cluster: Cluster, late: Node) -> None:
@@ -88,49 +85,29 @@ def test_a_full_disk_is_a_problem_at_both_ends(world: World) -> None:
         wait_for(f"{node.name} forgets the failure", lambda node=node: not failures_shown(node), 30, PASSING)
 
 
-@pytest.mark.older_releases
-def test_the_previous_release_leads(world: World) -> None:
-    current, world.build = world.build, release_build("0.6.0")
-    cluster = Cluster(world, 3, snapshot_after_mib=1, **STEADY)
-    cluster.form()
-    late = cluster.nodes[-1]
-    leave_behind(cluster, late, Filler(), 4 * MIB)
-    late.binary = os.path.join(current, "server", "musterd")
-    late.start()
-    wait_caught_up(cluster, late)
-    check_equal("images that were received", images_in_log(late, "receiving an image"), 1)
-
-
-@pytest.mark.older_releases
-def test_the_backlog_spares_a_second_image(world: World) -> None:
-    """While a member of the previous release fetches an image, more is written than the leader's log holds.
-
-    During the writes the member cannot open its part of the image, which stands for an image that takes long. Stopping
-    it would not do: for a member that is silent, the leader keeps only a tenth of its store."""
-    current, world.build = world.build, release_build("0.6.0")
-    cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_rate_max_mib=1, catchup_log_max_mib=LOG_MAX_MIB,
-                      **STEADY)
+@pytest.mark.previous_release
+@pytest.mark.parametrize("leader_is_previous", (True, False))
+def test_two_releases_serve_each_other(world: World, leader_is_previous: bool) -> None:
+    """First the pieces, and after a second absence the backlog."""
+    current, world.build = world.program("musterd"), release_build(PREVIOUS)
+    cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_backlog_percent=100, **STEADY)
     cluster.form()
     *others, late = cluster.nodes
-    world.build = current
-    for node in others:
-        node.binary = world.program("musterd")
+    for node in [late] if leader_is_previous else others:
+        node.binary = current
     filler = Filler()
-    leader = leave_behind(cluster, late, filler, IMAGE_MIB * MIB)
+    leave_behind(cluster, late, filler, 16 * MIB)
     late.start()
-    wait_image(leader, late, 0)
-    late.kill()
-    [part] = pathlib.Path(late.data).rglob("image.part")
-    aside = part.rename(part.with_name("aside"))
-    part.symlink_to(aside)  # musterd follows no link.
+    wait_caught_up(cluster, late)
+    transfers = images_in_log(late, "receiving the pieces")
+    check(transfers, "no pieces were received")
+
+    cluster.kill_together(cluster.nodes)
+    for node in others:
+        node.start()
+    wait_for("the others notice the absence", lambda: all(map(backlog_size, others)), 60, PASSING)
+    filler.until(cluster.leader(), lambda: True, 3 * MIB)
     late.start()
-    wait_for(f"{late.name} is offered the image again", lambda: images_in_log(late, "fetch an image: make"))
-    filler.until(leader, lambda: True, (LOG_MAX_MIB + 4) * MIB)
-    check(backlog_size(leader) > LOG_MAX_MIB * MIB, f"a backlog of {backlog_size(leader)} bytes")
-    aside.replace(part)
-    wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 60, PASSING)
-    check_replicas(cluster)
-    check_equal("images that were installed", images_in_log(late, "an image is installed"), 1)
-    check(images_in_log(leader, "catchup_rate_max_mib is lifted"), "the lifted rate limit is not logged")
+    wait_caught_up(cluster, late)
     check(images_in_log(late, "receiving a backlog"), "no backlog was received")
-    wait_for("the backlog shrinks", lambda: backlog_size(leader) < LOG_MAX_MIB * MIB, 30, PASSING)
+    check_equal("state transfers", images_in_log(late, "receiving the pieces"), transfers)

@@ -15,20 +15,19 @@ add_unit_test(consensus wal_forged_test run ci
 add_unit_test(consensus raft_wire_test run ci NEEDS PkgConfig::RAFT)
 add_unit_test(consensus peer_test - ci SOURCES peer_harness.c NEEDS PkgConfig::RAFT PkgConfig::UV)
 add_unit_test(consensus node_test - ci
-    SOURCES cluster.c
+    SOURCES cluster.c toy_pieces.c
     NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
 add_unit_test(consensus handover_test run ci
-    SOURCES cluster.c
+    SOURCES cluster.c toy_pieces.c
     NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
 add_unit_test(consensus peer_image_test - ci
-    SOURCES peer_harness.c
+    SOURCES peer_harness.c toy_pieces.c
     NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
-add_unit_test(consensus image_spool_test - ci NEEDS PkgConfig::UV Threads::Threads)
 add_unit_test(consensus batch_test run ci)
 add_unit_test(consensus batch_compression_test run ci)
 add_unit_test(consensus guard_test run ci NEEDS PkgConfig::RAFT)
 add_unit_test(consensus guard_rules_test run ci NEEDS PkgConfig::RAFT)
 add_unit_test(consensus node_torture_test - all COST 30
-    SOURCES cluster.c
+    SOURCES cluster.c toy_pieces.c
     NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
 add_unit_test(consensus hearing_test run ci)

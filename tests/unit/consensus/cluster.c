@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "node.h"
 #include "peer_state.h"
+#include "toy_pieces.h"
 
 /* ---- The machine ---- */
 
@@ -32,7 +33,6 @@ static struct status machine_apply(void *context, uint64_t index, const struct s
     if (node->apply_fails) {
         return fail(STATUS_FULL, "the store is full");
     }
-    (void)pthread_mutex_lock(&node->lock);
     node->replays += index <= node->state.applied ? count : 0;
     for (size_t i = 0; i < count; i++) {
         node->state.digest = mix(node->state.digest, commands[i].data, commands[i].size);
@@ -41,7 +41,6 @@ static struct status machine_apply(void *context, uint64_t index, const struct s
                                        .value = (uint32_t)node->state.count};
     }
     node->state.applied = index;
-    (void)pthread_mutex_unlock(&node->lock);
     return OK;
 }
 
@@ -57,20 +56,6 @@ static struct status machine_snapshot(void *context, uint64_t index, struct buff
     return buffer_try_append(manifest, &node->state, sizeof node->state)
                ? OK
                : fail(STATUS_NO_MEMORY, "manifest");
-}
-
-static struct status write_all(int fd, const void *data, size_t size)
-{
-    const char *at = data;
-    while (size > 0) {
-        ssize_t done = write(fd, at, size);
-        if (done <= 0) {
-            return fail(STATUS_IO, "write the image");
-        }
-        at += done;
-        size -= (size_t)done;
-    }
-    return OK;
 }
 
 static bool machine_allows_compression(void *context)
@@ -102,20 +87,11 @@ static uint64_t machine_size(void *context)
     return node->state.padding;
 }
 
-static struct status machine_image_write(void *context, int fd)
+static struct status machine_sender_open(void *context, struct buffer *held, void **sender)
 {
-    struct cluster_node *node = context;
-    static const char zeros[65536];
-    (void)pthread_mutex_lock(&node->lock);
-    struct cluster_state state = node->state;
-    (void)pthread_mutex_unlock(&node->lock);
-    struct status status = write_all(fd, &state, sizeof state);
-    for (uint64_t left = state.padding; left > 0 && !failed(status);) {
-        size_t size = left < sizeof zeros ? (size_t)left : sizeof zeros;
-        status = write_all(fd, zeros, size);
-        left -= size;
-    }
-    return status;
+    const struct cluster_node *node = context;
+    _Static_assert(sizeof node->state == TOY_HEAD_SIZE, "the state is the head");
+    return toy_sender_open(&node->state, node->state.padding, held, sender);
 }
 
 static struct status machine_image_install(void *context, const char *path, struct slice manifest)
@@ -123,6 +99,9 @@ static struct status machine_image_install(void *context, const char *path, stru
     struct cluster_node *node = context;
     struct cluster_state state;
     struct cluster_state promised;
+    if (node->is_being_read) {
+        return fail(STATUS_BUSY, "the state is being read");
+    }
     FILE *file = fopen(path, "rb");
     CHECK(file != NULL);
     CHECK(fread(&state, sizeof state, 1, file) == 1);
@@ -187,6 +166,7 @@ static void on_fatal(void *context, struct status reason)
 void cluster_make(struct cluster *cluster, int count)
 {
     *cluster = (struct cluster){.count = count};
+    toy_resumed_count = 0;
     CHECK_U64((uint64_t)uv_loop_init(&cluster->loop), 0);
     pki_make(&cluster->ca, "Test CA");
     for (int i = 0; i < count; i++) {
@@ -199,7 +179,8 @@ void cluster_make(struct cluster *cluster, int count)
         scratch_make_in_memory(node->directory);
         pki_issue_valid(&cluster->ca, name, &node->identity);
         CHECK_OK(node_id_of_certificate(buffer_slice(&node->identity.certificate), &node->id));
-        CHECK(pthread_mutex_init(&node->lock, NULL) == 0);
+        node->pieces = toy_pieces;
+        node->pieces.sender_open = machine_sender_open;
         for (int k = 0; k < count; k++) {
             node->may_talk[k] = true;
         }
@@ -225,7 +206,7 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
                                        .apply = machine_apply,
                                        .applied_index = machine_applied_index,
                                        .snapshot = machine_snapshot,
-                                       .image_write = machine_image_write,
+                                       .pieces = &node->pieces,
                                        .size = machine_size,
                                        .image_install = machine_image_install,
                                        .room = machine_room,
@@ -300,7 +281,6 @@ void cluster_remove(struct cluster *cluster)
         struct cluster_node *node = &cluster->nodes[i];
         scratch_remove(node->directory);
         pki_release(&node->identity);
-        (void)pthread_mutex_destroy(&node->lock);
     }
     pki_release(&cluster->ca);
 }

@@ -9,7 +9,6 @@
 
 #include "scratch.h"
 
-#include <pthread.h>
 #include <uv.h>
 
 #include "consensus/consensus.h"
@@ -22,7 +21,7 @@ struct cluster_state {
     uint64_t applied;
     uint64_t digest;
     uint64_t count;   /* Of commands. */
-    uint64_t padding; /* Bytes that an image has besides. */
+    uint64_t padding; /* Bytes that a transfer has besides. */
 };
 
 struct cluster_node {
@@ -39,14 +38,15 @@ struct cluster_node {
     struct status fatal;
     bool may_talk[CLUSTER_NODES_MAX];
     bool apply_fails;
+    bool is_being_read; /* No state can be installed, as during a backup. */
     bool is_new;        /* Until it has a state it knows nobody's address, as a node that joins. */
     bool full;          /* No room as a leader ... */
     bool follower_full; /* ... or as a follower. */
 
-    pthread_mutex_t lock; /* An image is written on a thread. */
+    struct machine_pieces pieces;
     struct cluster_state state;
     uint64_t replays;  /* Commands that were applied at an index once more: must stay 0. */
-    unsigned installs; /* Images installed. */
+    unsigned installs; /* States installed. */
 };
 
 /* A command of this size ends the backlog. */

@@ -17,6 +17,7 @@
 #include "guard/raft_view.h"
 #include "node.h"
 #include "peer_state.h"
+#include "toy_pieces.h"
 
 static struct cluster cluster;
 
@@ -520,8 +521,7 @@ static void test_image_under_load(void **state)
     cluster_link(&cluster, 0, 2, true);
     write_until_caught_up(late);
     CHECK_U64(late->installs, 1);
-    consensus_status(late->consensus, &status);
-    CHECK(status.images_resumed > 0);
+    CHECK(toy_resumed_count > 0);
     consensus_status(cluster.nodes[0].consensus, &status);
     CHECK_U64(status.transfer_count, 0);
 
@@ -614,10 +614,8 @@ static void wait_backlog_below(uint64_t size)
     CHECK(cluster_wait(&cluster, is_backlog_below, &size));
 }
 
-/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. The leader keeps
- * no more of a backlog than these 8 MiB, so a test that needs it must limit what it writes: unchecked,
- * that much is written before the next offer. */
-static void outwrite_an_image(void)
+/* Node 2 begins to get a state of 8 MiB. */
+static void begin_transfer(void)
 {
     make_patient(3);
     cluster.options.snapshot_after_size = 32 << 10;
@@ -632,6 +630,12 @@ static void outwrite_an_image(void)
     CHECK_OK(cluster_add(&cluster, 0, 2));
     CHECK_OK(cluster_assign(&cluster, 0, 2, MEMBER_STANDBY));
     CHECK(cluster_wait(&cluster, serves, &cluster.nodes[0]));
+}
+
+/* The leader cuts its log several times. It keeps no more of a backlog than the state's 8 MiB, so a
+ * test that needs it must limit what it writes: unchecked, that much is written before the next offer. */
+static void cut_off_and_write(void)
+{
     cluster_link(&cluster, 0, 2, false);
     write_until_cut(5);
     CHECK(backlog_size(0) > 1 << 20);
@@ -641,6 +645,26 @@ static bool has_installed(struct cluster *unused, void *node)
 {
     (void)unused;
     return ((const struct cluster_node *)node)->installs > 0;
+}
+
+static bool has_fetched(struct cluster *unused, void *node)
+{
+    (void)unused;
+    return ((const struct cluster_node *)node)->consensus->images.is_fetched;
+}
+
+/* Node 2 can install the state that it has fetched only after the leader's log has gone far beyond it. */
+static void outwrite_an_image(void)
+{
+    struct cluster_node *late = &cluster.nodes[2];
+    begin_transfer();
+    late->is_being_read = true;
+    CHECK(cluster_wait(&cluster, has_fetched, late));
+    cut_off_and_write();
+    late->is_being_read = false;
+    late->consensus->images.retry_at_ms = 0;
+    CHECK(cluster_wait(&cluster, has_installed, late));
+    CHECK(late->state.count < cluster.nodes[0].state.count);
 }
 
 static bool receives_backlog(struct cluster *unused, void *node)
@@ -653,7 +677,6 @@ static bool receives_backlog(struct cluster *unused, void *node)
  * new end, and no second image. */
 static void test_backlog(void **state)
 {
-    struct consensus_status status;
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
     outwrite_an_image();
@@ -667,8 +690,6 @@ static void test_backlog(void **state)
     cluster_wait_agreed(&cluster);
     CHECK_U64(late->installs, 1);
     CHECK_U64(late->replays, 0);
-    consensus_status(late->consensus, &status);
-    CHECK(status.images_resumed > 0);
     wait_backlog_below(1 << 20);
 
     cluster_close(&cluster, 2);
@@ -682,12 +703,14 @@ static void test_backlog(void **state)
 static void test_restart_in_image(void **state)
 {
     (void)state;
-    outwrite_an_image();
+    begin_transfer();
+    cut_off_and_write();
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
     cluster_link(&cluster, 0, 2, true);
     cluster_wait_agreed(&cluster);
     CHECK_U64(cluster.nodes[2].installs, 1);
+    CHECK(toy_resumed_count > 0);
 }
 
 static bool is_idle(struct cluster *unused, void *out)
@@ -697,9 +720,12 @@ static bool is_idle(struct cluster *unused, void *out)
 }
 
 /* The member reaches the leader again before the leader reaches it, and still continues its image. */
-static void mend_link_from_member(struct cluster_node *late)
+static void test_member_reconnects_first(void **state)
 {
-    struct consensus_status status;
+    struct cluster_node *late = &cluster.nodes[2];
+    (void)state;
+    begin_transfer();
+    cut_off_and_write();
     struct peer_out *out = cluster.nodes[0].consensus->peers->outs;
     while (out->node_id != late->id) {
         out = out->next;
@@ -709,9 +735,8 @@ static void mend_link_from_member(struct cluster_node *late)
     cluster_link(&cluster, 0, late->number, true);
     CHECK(cluster_wait(&cluster, has_installed, late));
     out->retry_at_ms = 0;
-    consensus_status(late->consensus, &status);
-    CHECK(status.images_resumed > 0);
-    CHECK(late->state.count < cluster.nodes[0].state.count);
+    CHECK(toy_resumed_count > 0);
+    cluster_wait_agreed(&cluster);
 }
 
 static void test_restart_in_backlog(void **state)
@@ -719,7 +744,7 @@ static void test_restart_in_backlog(void **state)
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
     outwrite_an_image();
-    mend_link_from_member(late);
+    cluster_link(&cluster, 0, 2, true);
     CHECK(cluster_wait(&cluster, receives_backlog, late));
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
@@ -764,12 +789,32 @@ static void test_compressed_backlog(void **state)
 static void test_backlog_limit(void **state)
 {
     (void)state;
-    outwrite_an_image();
+    begin_transfer();
+    cut_off_and_write();
     write_until_cut(35);
     wait_backlog_below(9 << 20);
     CHECK(backlog_size(0) > 7 << 20);
     cluster_link(&cluster, 0, 2, true);
     cluster_wait_agreed(&cluster);
+}
+
+/* Earlier releases kept images beside the log. */
+static void test_leftovers(void **state)
+{
+    static const char *const names[] = {"image.part", "image.tmp", "image-7.spool", "state.part"};
+    char paths[4][SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    make_patient(1);
+    cluster_start(&cluster, 1);
+    cluster_close(&cluster, 0);
+    for (size_t i = 0; i < 4; i++) {
+        (void)snprintf(paths[i], sizeof paths[i], "%s/%s", cluster.nodes[0].directory, names[i]);
+        CHECK(close(creat(paths[i], 0600)) == 0);
+    }
+    cluster_open(&cluster, 0, false);
+    for (size_t i = 0; i < 4; i++) {
+        CHECK((access(paths[i], F_OK) == 0) == (strcmp(names[i], "state.part") == 0));
+    }
 }
 
 /* ---- A member returns ---- */
@@ -1238,6 +1283,8 @@ int main(void)
         cmocka_unit_test_teardown(test_return_before_cut, remove_cluster),
         cmocka_unit_test_teardown(test_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
+        cmocka_unit_test_teardown(test_member_reconnects_first, remove_cluster),
+        cmocka_unit_test_teardown(test_leftovers, remove_cluster),
         cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_compressed_backlog, remove_cluster),

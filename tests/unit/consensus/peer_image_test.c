@@ -1,9 +1,8 @@
 /*
- * Images over the peer network: whole ones verified, broken ones refused and removed.
+ * Transfers over the peer network: pieces are continued, and a backlog is verified or removed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -16,70 +15,51 @@
 #include "base/fault.h"
 #include "image_file.h"
 #include "peer_harness.h"
+#include "toy_pieces.h"
 
 #define BLOCK_SIZE 100000U /* Not a power of two, so that frames and blocks do not align. */
 
-/* What image_open() is to do, read by its thread. */
+static const char head[TOY_HEAD_SIZE] = "the head of the state";
+
+/* What the server has. A backlog has the same bytes as the state. */
 static struct {
-    unsigned block_count;
-    unsigned seed;      /* Another one: another image. */
-    bool fails;         /* At the end. */
-    atomic_bool stalls; /* At the beginning, until it is cleared. */
-    atomic_int running;
+    uint64_t body_size;
+    bool has_backlog;
+    unsigned failure_count;
 } image;
 
-static void fill(char *block, unsigned number)
-{
-    for (size_t i = 0; i < BLOCK_SIZE; i++) {
-        block[i] = (char)((i * 7 + number + image.seed) * 2654435761U >> 16U);
-    }
-}
-
-static struct status write_block(int fd, const char *block)
-{
-    for (size_t done = 0; done < BLOCK_SIZE;) {
-        ssize_t written = write(fd, block + done, BLOCK_SIZE - done);
-        if (written < 0) {
-            return fail_errno(errno, "write a block");
-        }
-        done += (size_t)written;
-    }
-    return OK;
-}
-
-static uint64_t image_version(void *context, uint64_t needed_index)
+static struct status sender_open(void *context, struct buffer *held, void **sender)
 {
     (void)context;
-    (void)needed_index;
-    return 1;
+    return toy_sender_open(head, image.body_size, held, sender);
 }
 
-static struct status image_open(void *context, uint64_t version, const atomic_bool *cancelled,
-                                int *fd)
+/* With toy_faults.fails, the file ends before its last byte. */
+static int backlog_open(void *context, uint64_t node_id, uint64_t applied_index, uint64_t *size)
 {
-    static _Thread_local char block[BLOCK_SIZE];
-    struct status status = OK;
-    char path[] = "/tmp/muster-image-XXXXXX";
     (void)context;
-    CHECK_U64(version, 1);
-    *fd = mkstemp(path);
-    CHECK(*fd >= 0 && unlink(path) == 0);
-    atomic_fetch_add(&image.running, 1);
-    for (unsigned i = 0; i < image.block_count && !failed(status); i++) {
-        fill(block, i);
-        status = write_block(*fd, block);
+    (void)node_id;
+    CHECK_U64(applied_index, 7);
+    if (!image.has_backlog) {
+        return -1;
     }
-    while (atomic_load(&image.stalls) && !atomic_load(cancelled)) {
-        (void)usleep(1000); /* A slow disk; the condition is cleared by the test. */
+    FILE *file = tmpfile();
+    CHECK(file != NULL && fwrite(head, sizeof head, 1, file) == 1);
+    for (uint64_t i = 0; i < image.body_size; i++) {
+        (void)putc_unlocked(toy_byte(i), file);
     }
-    atomic_fetch_sub(&image.running, 1);
-    status = !failed(status) && image.fails ? fail(STATUS_IO, "the disk is broken") : status;
-    if (failed(status)) {
-        (void)close(*fd);
-    } else {
-        CHECK(lseek(*fd, 0, SEEK_SET) == 0);
-    }
-    return status;
+    const int fd = dup(fileno(file));
+    CHECK(fclose(file) == 0 && lseek(fd, 0, SEEK_SET) == 0);
+    *size = sizeof head + image.body_size + toy_faults.fails;
+    return fd;
+}
+
+static void on_backlog_failed(void *context, uint64_t node_id, struct status reason)
+{
+    (void)context;
+    (void)node_id;
+    CHECK_CODE(reason, STATUS_IO);
+    image.failure_count++;
 }
 
 struct fetched {
@@ -99,50 +79,60 @@ struct scene {
     struct world world;
     struct node *a;
     struct node *b;
+    struct machine machine;
+    struct machine_pieces pieces;
     char folder[SCRATCH_PATH_SIZE];
     char path[SCRATCH_PATH_SIZE + 8];
 };
 
 static void scene_open(struct scene *scene, unsigned block_count)
 {
-    image.block_count = block_count;
-    image.fails = false;
-    image.seed = 0;
-    atomic_store(&image.stalls, false);
+    image.body_size = (uint64_t)block_count * BLOCK_SIZE;
+    image.failure_count = 0;
+    toy_faults.stalls = false;
+    toy_faults.fails = false;
+    toy_resumed_count = 0;
+    scene->pieces = toy_pieces;
+    scene->pieces.sender_open = sender_open;
+    scene->machine = (struct machine){.pieces = &scene->pieces};
     scratch_make(scene->folder);
     (void)snprintf(scene->path, sizeof scene->path, "%s/image", scene->folder);
     world_open(&scene->world, 2);
     scene->a = &scene->world.nodes[0];
     scene->b = &scene->world.nodes[1];
-    scene->world.options.image_version = image_version;
-    scene->world.options.image_open = image_open;
+    scene->world.options.machine = &scene->machine;
+    scene->world.options.backlog_open = backlog_open;
+    scene->world.options.on_backlog_failed = on_backlog_failed;
 }
 
 static void scene_close(struct scene *scene)
 {
     world_close(&scene->world);
-    CHECK_U64((uint64_t)atomic_load(&image.running), 0);
     scratch_remove(scene->folder);
 }
 
 static void fetch(struct scene *scene, const char *path, struct fetched *out)
 {
-    *out = (struct fetched){.image = {.context = out}};
-    CHECK_OK(peer_image_fetch(scene->a->peers, &out->image, scene->b->node_id, path, on_fetched));
+    *out = (struct fetched){.image = {.context = out,
+                                      .pieces_path = path,
+                                      .backlog_path = path,
+                                      .applied_index = 7,
+                                      .needed_index = 9}};
+    CHECK_OK(peer_image_fetch(scene->a->peers, &out->image, scene->b->node_id, on_fetched));
     CHECK_U64(out->answered, 0);
 }
 
 static void check_file(const char *path, unsigned block_count)
 {
-    static char expected[BLOCK_SIZE];
-    static char found[BLOCK_SIZE];
+    char found[sizeof head];
+    bool is_same = true;
     FILE *file = fopen(path, "r");
-    CHECK(file != NULL);
-    for (unsigned i = 0; i < block_count; i++) {
-        fill(expected, i);
-        CHECK_U64(fread(found, 1, sizeof found, file), sizeof found);
-        assert_memory_equal(found, expected, sizeof found);
+    CHECK(file != NULL && fread(found, sizeof found, 1, file) == 1);
+    assert_memory_equal(found, head, sizeof found);
+    for (uint64_t i = 0; i < (uint64_t)block_count * BLOCK_SIZE && is_same; i++) {
+        is_same = (char)getc_unlocked(file) == toy_byte(i);
     }
+    CHECK(is_same);
     CHECK(fgetc(file) == EOF);
     CHECK(fclose(file) == 0);
 }
@@ -164,6 +154,7 @@ static void test_whole(void **state)
         CHECK_OK(sent.status);
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1 && sent.answered == 1);
         CHECK_OK(fetched.status);
+        CHECK_U64(fetched.image.kind, image.has_backlog ? PEER_BACKLOG : PEER_PIECES);
         check_file(scene.path, rows[i]);
         scene_close(&scene);
     }
@@ -182,7 +173,7 @@ static void test_rate(void **state)
     fetch(&scene, scene.path, &fetched);
     WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
     CHECK_OK(fetched.status);
-    CHECK(uv_now(&scene.world.loop) - began_ms >= 200); /* 2 MB at 8 MB/s, less one pipe. */
+    CHECK(uv_now(&scene.world.loop) - began_ms >= 200); /* 2 MB at 8 MB/s, less the first burst. */
     check_file(scene.path, 20);
     scene_close(&scene);
 }
@@ -196,8 +187,8 @@ static void test_refusals(void **state)
         bool banned;
         enum status_code code;
     } rows[] = {
-        {"the image cannot be written", true, false, false, STATUS_IO},
-        {"no images here", false, true, false, STATUS_NOT_FOUND},
+        {"the bytes cannot be read", true, false, false, STATUS_IO},
+        {"no state here", false, true, false, STATUS_NOT_FOUND},
         {"not a member", false, false, true, STATUS_UNAUTHORIZED},
     };
     (void)state;
@@ -206,15 +197,16 @@ static void test_refusals(void **state)
         struct fetched fetched;
         check_row(rows[i].name);
         scene_open(&scene, 3);
-        image.fails = rows[i].fails;
-        scene.world.options.image_open = rows[i].none ? NULL : image_open;
+        toy_faults.fails = rows[i].fails;
+        scene.world.options.machine = rows[i].none ? NULL : &scene.machine;
         node_open(scene.a);
         node_open(scene.b);
         scene.a->banned = rows[i].banned;
         fetch(&scene, scene.path, &fetched);
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
         CHECK_CODE(fetched.status, rows[i].code);
-        CHECK(access(scene.path, F_OK) != 0);
+        CHECK((access(scene.path, F_OK) == 0) == (rows[i].fails && !image.has_backlog));
+        CHECK_U64(image.failure_count, rows[i].fails && image.has_backlog);
         scene_close(&scene);
     }
 }
@@ -226,7 +218,7 @@ static void test_busy(void **state)
     char paths[PEER_IMAGES_MAX + 1][sizeof scene.path + 2];
     (void)state;
     scene_open(&scene, 3);
-    atomic_store(&image.stalls, true);
+    toy_faults.stalls = true;
     node_open(scene.a);
     node_open(scene.b);
     for (int i = 0; i <= PEER_IMAGES_MAX; i++) {
@@ -241,7 +233,7 @@ static void test_busy(void **state)
         }
     }
     CHECK_U64(answered, 1);
-    atomic_store(&image.stalls, false);
+    toy_faults.stalls = false;
     unsigned good = 0;
     unsigned busy = 0;
     for (int i = 0; i <= PEER_IMAGES_MAX; i++) {
@@ -253,7 +245,7 @@ static void test_busy(void **state)
     scene_close(&scene);
 }
 
-/* Run until this much of the image has been received. */
+/* Run until this much of the transfer has been received. */
 static void run_until_received(struct scene *scene, uint64_t size)
 {
     struct peer_transfer transfers[PEER_TRANSFERS_MAX];
@@ -261,9 +253,10 @@ static void run_until_received(struct scene *scene, uint64_t size)
         CHECK(uv_run(&scene->world.loop, UV_RUN_ONCE) != 0);
     } while (peers_transfers(scene->a->peers, transfers) != 1 || transfers[0].done_size < size);
     CHECK(!transfers[0].sending && transfers[0].node_id == scene->b->node_id);
-    CHECK(transfers[0].total_size == (uint64_t)image.block_count * BLOCK_SIZE);
+    CHECK(transfers[0].total_size == image.body_size + (image.has_backlog ? sizeof head : 0));
     CHECK_U64(peers_transfers(scene->b->peers, transfers), 1);
     CHECK(transfers[0].sending && transfers[0].node_id == scene->a->node_id);
+    CHECK(transfers[0].is_backlog == image.has_backlog);
 }
 
 static uint64_t size_of(const char *path)
@@ -278,9 +271,6 @@ enum interruption {
     FETCHER_RESTARTS,
     SERVER_STALLS,
     FETCHER_BANNED,
-    OTHER_IMAGE,
-    PART_DAMAGED,
-    PART_TOO_LONG,
 };
 
 static void interrupt(struct scene *scene, struct fetched *fetched, enum interruption how)
@@ -310,39 +300,29 @@ static void prepare_second_try(struct scene *scene, enum interruption how)
         node_open(scene->a);
     } else if (how == SERVER_STALLS) {
         peers_set_image_rate(scene->b->peers, 0);
-    } else if (how == OTHER_IMAGE) {
-        image.seed = 1;
-    } else if (how == PART_DAMAGED) {
-        int fd = open(scene->path, O_WRONLY);
-        CHECK(fd >= 0 && pwrite(fd, "x", 1, 12345) == 1 && close(fd) == 0);
-    } else if (how == PART_TOO_LONG) {
-        image.block_count = 2;
     }
 }
 
-/* Ended half way by each of those who can; then tried again, and gone on with unless what is there is
- * of another image or damaged. */
+/* Ended half way by each of those who can; then tried again. Pieces are gone on with. */
 static void test_interrupted(void **state)
 {
     static const struct {
         const char *name;
         enum status_code code;
-        bool resumes;
     } rows[] = {
-        [CANCELLED] = {"cancelled", STATUS_UNKNOWN, true},
-        [SERVER_RESTARTS] = {"the server restarts", STATUS_IO, true},
-        [FETCHER_RESTARTS] = {"the fetcher restarts", STATUS_UNKNOWN, true},
-        [SERVER_STALLS] = {"the server stalls", STATUS_TIMEOUT, true},
-        [FETCHER_BANNED] = {"the server bans the fetcher", STATUS_UNAUTHORIZED, true},
-        [OTHER_IMAGE] = {"another image is served", STATUS_UNKNOWN, false},
-        [PART_DAMAGED] = {"the part is damaged", STATUS_UNKNOWN, false},
-        [PART_TOO_LONG] = {"the part is longer than the image", STATUS_UNKNOWN, false},
+        [CANCELLED] = {"cancelled", STATUS_UNKNOWN},
+        [SERVER_RESTARTS] = {"the server restarts", STATUS_IO},
+        [FETCHER_RESTARTS] = {"the fetcher restarts", STATUS_UNKNOWN},
+        [SERVER_STALLS] = {"the server stalls", STATUS_TIMEOUT},
+        [FETCHER_BANNED] = {"the server bans the fetcher", STATUS_UNAUTHORIZED},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct scene scene;
         struct fetched fetched;
-        struct peers_statistics statistics = {0};
+        if (i == SERVER_STALLS && !image.has_backlog) {
+            continue; /* A sender of pieces may be silent while it answers pings: test_slow_disk. */
+        }
         check_row(rows[i].name);
         scene_open(&scene, 50);
         scene.world.options.dead_ms = i == SERVER_STALLS ? 2000 : 20000;
@@ -355,27 +335,26 @@ static void test_interrupted(void **state)
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
         CHECK_CODE(fetched.status, rows[i].code);
         uint64_t part_size = size_of(scene.path);
-        CHECK(part_size > 0 && part_size < UINT64_C(50) * BLOCK_SIZE);
+        CHECK((part_size == 0) == image.has_backlog && part_size < UINT64_C(50) * BLOCK_SIZE);
 
         prepare_second_try(&scene, (enum interruption)i);
         fetch(&scene, scene.path, &fetched);
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
         CHECK_OK(fetched.status);
-        check_file(scene.path, image.block_count);
-        peers_statistics(scene.a->peers, &statistics);
-        CHECK_U64(statistics.images_resumed, rows[i].resumes);
+        check_file(scene.path, 50);
+        CHECK_U64(toy_resumed_count, !image.has_backlog);
         scene_close(&scene);
     }
 }
 
-/* While the image is being written to a file, which may take long, the connection lives. */
+/* While the sender reads its store, which may take long, the connection lives. */
 static void test_slow_disk(void **state)
 {
     struct scene scene;
     struct fetched fetched;
     (void)state;
     scene_open(&scene, 3);
-    atomic_store(&image.stalls, true);
+    toy_faults.stalls = true;
     scene.world.options.dead_ms = 1000;
     node_open(scene.a);
     node_open(scene.b);
@@ -383,7 +362,7 @@ static void test_slow_disk(void **state)
     uint64_t began_ms = uv_now(&scene.world.loop);
     WORLD_RUN_UNTIL(&scene.world, uv_now(&scene.world.loop) - began_ms > 2000);
     CHECK_U64(fetched.answered, 0);
-    atomic_store(&image.stalls, false);
+    toy_faults.stalls = false;
     WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
     CHECK_OK(fetched.status);
     scene_close(&scene);
@@ -408,31 +387,48 @@ static void test_disk_full(void **state)
         scene_close(&scene);
     }
     struct scene scene;
-    struct fetched fetched = {0};
+    struct fetched fetched;
     scene_open(&scene, 1);
     node_open(scene.a);
     node_open(scene.b);
-    CHECK_CODE(peer_image_fetch(scene.a->peers, &fetched.image, scene.b->node_id,
-                                "/no/such/folder/image", on_fetched),
-               STATUS_NOT_FOUND);
+    fetch(&scene, "/no/such/folder/image", &fetched);
+    WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
+    CHECK_CODE(fetched.status, STATUS_NOT_FOUND);
     scene_close(&scene);
 }
 
-/* An image that is not what its checksum says, through the file's own door. */
+/* Each step fails once, and the next attempt succeeds. */
+static void test_failed_steps(void **state)
+{
+    static const enum fault_point points[] = {FAULT_IMAGE_SERVE, FAULT_IMAGE_SYNC};
+    (void)state;
+    for (size_t i = 0; i < sizeof points / sizeof points[0]; i++) {
+        struct scene scene;
+        struct fetched fetched;
+        check_row(fault_name(points[i]));
+        scene_open(&scene, 3);
+        node_open(scene.a);
+        node_open(scene.b);
+        fault_arm(points[i], 0, 1);
+        fetch(&scene, scene.path, &fetched);
+        WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
+        CHECK_U64((uint64_t)fault_reset(), 1);
+        CHECK_CODE(fetched.status, STATUS_IO);
+        CHECK(access(scene.path, F_OK) != 0);
+        fetch(&scene, scene.path, &fetched);
+        WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
+        CHECK_OK(fetched.status);
+        check_file(scene.path, 3);
+        scene_close(&scene);
+    }
+}
+
+/* A backlog that is not what its checksum says, through the file's own door. */
 struct finished {
-    unsigned looked;
     unsigned count;
     unsigned closed;
     struct status status;
 };
-
-static void on_looked(void *context, uint64_t size, const uint8_t digest[IMAGE_DIGEST_SIZE])
-{
-    struct finished *finished = context;
-    (void)digest;
-    CHECK_U64(size, 0);
-    finished->looked++;
-}
 
 static void on_progress(void *context, struct status status)
 {
@@ -454,7 +450,6 @@ static void on_file_closed(void *context)
 }
 
 static const struct image_file_handlers file_handlers = {
-    .on_looked = on_looked,
     .on_progress = on_progress,
     .on_finished = on_finished,
 };
@@ -485,28 +480,49 @@ static void test_corrupt(void **state)
         check_row(rows[i].name);
         scene_open(&scene, 0);
         CHECK_OK(image_file_open(&scene.world.loop, scene.path, &file_handlers, &finished, &file));
-        WORLD_RUN_UNTIL(&scene.world, finished.looked == 1);
-        image_file_begin(file, false);
         CHECK_OK(image_file_add(file, slice_of(rows[i].bytes), &full));
         CHECK(!full);
         image_file_finish(file, rows[i].size, digest);
         WORLD_RUN_UNTIL(&scene.world, finished.count == 1);
         CHECK_CODE(finished.status, rows[i].code);
-        image_file_close(file, false, on_file_closed);
+        image_file_close(file, on_file_closed);
         WORLD_RUN_UNTIL(&scene.world, finished.closed == 1);
         CHECK((access(scene.path, F_OK) == 0) == (rows[i].code == STATUS_OK));
         scene_close(&scene);
     }
 }
 
+static int with_pieces(void **state)
+{
+    (void)state;
+    image.has_backlog = false;
+    return 0;
+}
+
+static int with_backlog(void **state)
+{
+    (void)state;
+    image.has_backlog = true;
+    return 0;
+}
+
 int main(void)
 {
     (void)signal(SIGPIPE, SIG_IGN); /* As every program here must. */
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_whole),       cmocka_unit_test(test_rate),
-        cmocka_unit_test(test_refusals),    cmocka_unit_test(test_busy),
-        cmocka_unit_test(test_interrupted), cmocka_unit_test(test_slow_disk),
-        cmocka_unit_test(test_disk_full),   cmocka_unit_test(test_corrupt),
+        cmocka_unit_test_setup(test_whole, with_pieces),
+        cmocka_unit_test_setup(test_whole, with_backlog),
+        cmocka_unit_test_setup(test_rate, with_pieces),
+        cmocka_unit_test_setup(test_rate, with_backlog),
+        cmocka_unit_test_setup(test_refusals, with_pieces),
+        cmocka_unit_test_setup(test_refusals, with_backlog),
+        cmocka_unit_test_setup(test_interrupted, with_pieces),
+        cmocka_unit_test_setup(test_interrupted, with_backlog),
+        cmocka_unit_test_setup(test_busy, with_pieces),
+        cmocka_unit_test_setup(test_slow_disk, with_pieces),
+        cmocka_unit_test_setup(test_disk_full, with_backlog),
+        cmocka_unit_test_setup(test_failed_steps, with_backlog),
+        cmocka_unit_test(test_corrupt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
