@@ -153,7 +153,7 @@ struct status join_token_parse(struct slice text, struct join_token *out)
         bool other_version =
             text.size > sizeof(FAMILY) - 1 && memcmp(text.data, FAMILY, sizeof(FAMILY) - 1) == 0;
         return fail_as(STATUS_INVALID, other_version ? CODED_JOIN_TOKEN_VERSION()
-                                                     : CODED_JOIN_TOKEN_PREFIX(PREFIX, PREFIX));
+                                                     : CODED_JOIN_TOKEN_PREFIX(PREFIX));
     }
     if (text.size > RPC_JOIN_TOKEN_SIZE_MAX) {
         return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_LONG(RPC_JOIN_TOKEN_SIZE_MAX));

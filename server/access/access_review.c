@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/link.h"
 #include "catalogue/requests.h"
 #include "node/ask.h"
 #include "node/ask_method.h"
@@ -121,10 +122,12 @@ static void finish_one(struct access_review *review)
     call_release(call);
 }
 
-static void note_gap(struct part *part, const char *cause, const char *detail)
+static void note_gap(struct part *part, const char *cause, struct status why)
 {
+    struct arena *arena = &part->review->call->arena;
     part->gap.cause = slice_of(cause);
-    part->gap.detail = arena_copy(&part->review->call->arena, slice_of(detail));
+    part->gap.detail = arena_copy(arena, slice_of(why.message));
+    part->gap.detail_coded = coded_of_status(arena, &why);
     *part->page = (struct rpc_accesses){.gaps = {&part->gap, 1}};
 }
 
@@ -133,7 +136,7 @@ static void on_read(struct access_read *read)
     struct access_review *review = (struct access_review *)read;
     review->pages[review->count] = read->page;
     if (failed(read->status)) {
-        note_gap(&review->parts[review->count], "silent", read->status.message);
+        note_gap(&review->parts[review->count], "silent", read->status);
     }
     finish_one(review);
 }
@@ -151,7 +154,7 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
     }
     (void)error;
     if (failed(status)) {
-        note_gap(part, "silent", status.message);
+        note_gap(part, "silent", status);
     }
     finish_one(part->review);
 }
@@ -175,7 +178,7 @@ static void ask_member(struct part *part)
     if (part->member->standing == STANDING_REMOVED) {
         part->gap.at_ms = part->member->since_ms;
         if (part->member->since_ms >= query->since_ms) {
-            note_gap(part, "removed", "");
+            note_gap(part, "removed", OK);
         }
         return;
     }
@@ -184,7 +187,7 @@ static void ask_member(struct part *part)
     status =
         failed(status) ? status : ask_method(daemon, RPC_PEER_ACCESS, query, &question, &part->ask);
     if (failed(status)) {
-        note_gap(part, "silent", status.message);
+        note_gap(part, "silent", status);
     } else {
         review->waiting++;
     }
@@ -265,7 +268,7 @@ static void give_up(struct access_review *review)
         if (part->ask != NULL) {
             ask_cancel(part->ask);
             part->ask = NULL;
-            note_gap(part, "silent", "no answer in time");
+            note_gap(part, "silent", fail_as(STATUS_TIMEOUT, CODED_LINK_SILENT()));
             review->waiting--;
         }
     }

@@ -18,6 +18,7 @@
 #include "base/file.h"
 #include "base/secret.h"
 #include "catalogue/directory.h"
+#include "catalogue/link.h"
 #include "store/command.h"
 
 #define SYSTEM_CAS "/etc/ssl/certs/ca-certificates.crt"
@@ -89,8 +90,12 @@ struct status directory_link_status(struct directory_link *link, int code)
     if (code == LDAP_SUCCESS) {
         return OK;
     }
-    return is_late(link) ? fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_TIMED_OUT())
-                         : fail(STATUS_UNREACHABLE, "%s", link->ldap->err2string(code));
+    if (is_late(link)) {
+        return fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_TIMED_OUT());
+    }
+    const char *words = link->ldap->err2string(code);
+    return code == LDAP_SERVER_DOWN ? fail_as(STATUS_UNREACHABLE, CODED_LINK_CONNECTION(words))
+                                    : fail(STATUS_UNREACHABLE, "%s", words);
 }
 
 /* ---- URLs ---- */
@@ -147,8 +152,11 @@ static struct status connect_address(struct directory_link *link, const struct a
     if (!watch_socket(link, fd, end_at_ms) ||
         connect(fd, address->ai_addr, address->ai_addrlen) != 0) {
         const int error = errno;
+        const bool is_timeout = is_late(link) || error == ETIMEDOUT;
+        const struct status cause = fail_errno(is_timeout ? ETIMEDOUT : error, "connect");
         (void)close(fd);
-        return fail_errno(is_late(link) ? ETIMEDOUT : error, "connect");
+        return fail_as(cause.code,
+                       is_timeout ? CODED_LINK_TIMEOUT(&cause) : CODED_LINK_CONNECTION(&cause));
     }
     *out = fd;
     return OK;
@@ -162,7 +170,7 @@ static struct status connect_host(struct directory_link *link, const LDAPURLDesc
     char port[32];
     (void)decimal_write((uint64_t)url->lud_port, port);
     const int code = getaddrinfo(url->lud_host, port, &hints, &addresses);
-    struct status status = fail(STATUS_UNREACHABLE, "%s", gai_strerror(code));
+    struct status status = fail_as(STATUS_UNREACHABLE, CODED_LINK_NAME(gai_strerror(code)));
     for (const struct addrinfo *address = addresses; address != NULL && failed(status);
          address = address->ai_next) {
         status = connect_address(link, address, share_of(end_at_ms, address->ai_next ? 2 : 1), out);

@@ -24,6 +24,12 @@ async function showProblems(page: Page, problems: Sketch<Problem>[]): Promise<Lo
   return notes;
 }
 
+/* The values of a hole whose cause has a code. */
+const because = (hole: string, code: string, ...values: { name: string; text?: string; code?: string }[]) => [
+  { name: hole, code, text: 'English' },
+  ...values.map(value => ({ ...value, name: `${hole}.${value.name}` })),
+];
+
 /* The next call of the method fails. */
 const refuse = (page: Page, method: string, code: number, message: string, helps = '', named = {}) =>
   page.route(
@@ -77,7 +83,7 @@ test('Japanese: problems are worded from their values, and name the page’s but
         code: 'client_refused',
         values: [
           { name: 'name', text: 'main' },
-          { name: 'reason', text: 'wrong client password (region EUROPE): add the API client again' },
+          ...because('reason', 'oauth_password_wrong', { name: 'region', text: 'EUROPE' }),
         ],
         what: 'refused',
         remedy: '',
@@ -99,24 +105,26 @@ test('Japanese: problems are worded from their values, and name the page’s but
 test('Japanese: the stored error of a registration is worded, and keeps the words of others', async () => {
   const rows = [
     [
-      'the connector program does not answer: Connection refused',
+      because('reason', 'connector_silent', { name: 'why', text: 'Connection refused' }),
       /コネクタプログラムが応答しません。.*\(Connection refused\)/,
     ],
     [
-      'deregistration pending: the API client lacks the scope integration',
+      because(
+        'reason',
+        'registration_end_pending',
+        ...because('why', 'credential_scope', { name: 'scope', text: 'integration' }),
+      ),
       /完了していません。API クライアントにスコープ「統合 \(Integration\)」が/,
     ],
-    ['the API client belongs to EUROPE, and the registration to AMERICAS', /ヨーロッパのものですが.*アメリカです。/],
+    [
+      because('reason', 'relay_region', { name: 'region', text: 'EUROPE' }, { name: 'other_region', text: 'AMERICAS' }),
+      /ヨーロッパのものですが.*アメリカです。/,
+    ],
   ] as const;
   await stage.visit({ at: 'overview', ...ja }, async page => {
     const notes = await showProblems(
       page,
-      rows.map(([text]) => ({
-        code: 'registration_unchecked',
-        values: [{ name: 'reason', text }],
-        what: text,
-        remedy: '',
-      })),
+      rows.map(([values]) => ({ code: 'registration_unchecked', values, what: 'English', remedy: '' })),
     );
     const texts = await notes.allTextContents();
     for (const [i, [, expected]] of rows.entries()) {
@@ -127,15 +135,29 @@ test('Japanese: the stored error of a registration is worded, and keeps the word
 
 test('Japanese: why the archive or the directory fails, with only the library’s words in English', async () => {
   const error = 'ldaps://dc.example:636: Name or service not known';
+  const server = [
+    { name: 'url', text: 'ldaps://dc.example:636' },
+    ...because('reason', 'link_name', { name: 'words', text: 'Name or service not known' }),
+  ];
   const rows = [
-    ['install the template: OpenSearch does not accept the user or the password', /名前またはパスワードが違います。/],
-    ['incomplete answer: Empty reply from server', /接続が切断されました。/],
-    [error, /dc.example:636:ホスト名を解決できません。/],
+    [
+      because('reason', 'opensearch_template', ...because('why', 'opensearch_login')),
+      /名前またはパスワードが違います。/,
+    ],
+    [
+      because(
+        'reason',
+        'https_incomplete',
+        ...because('why', 'link_closed', { name: 'words', text: 'Empty reply from server' }),
+      ),
+      /接続が切断されました。/,
+    ],
+    [because('reason', 'directory_server', ...server), /dc.example:636: ホスト名を解決できません。/],
   ] as const;
   await stage.visit({ at: 'overview', ...ja }, async page => {
     const notes = await showProblems(
       page,
-      rows.map(([text]) => ({ code: 'archive_unchecked', values: [{ name: 'reason', text }], what: text, remedy: '' })),
+      rows.map(([values]) => ({ code: 'archive_unchecked', values, what: 'English', remedy: '' })),
     );
     for (const [i, [, expected]] of rows.entries()) {
       assert.match((await notes.nth(i).textContent()) ?? '', expected);
@@ -145,7 +167,14 @@ test('Japanese: why the archive or the directory fails, with only the library’
       ' (Name or service not known)',
     ]);
     await page.route('**/call/directory.status', route =>
-      route.fulfill({ json: { enabled: true, settings: { url: 'ldaps://dc.example' }, error } }),
+      route.fulfill({
+        json: {
+          enabled: true,
+          settings: { url: 'ldaps://dc.example' },
+          error,
+          failure: note('directory_server', ...server),
+        },
+      }),
     );
     await page.getByRole('link', { name: 'ユーザー' }).click();
     await page.getByText(/ディレクトリ.*ホスト名を解決できません。/).waitFor();
@@ -156,10 +185,14 @@ test('Japanese: why an appliance cannot be reached or checked', async () => {
   await stage.visit({ at: 'system/appliances', ...ja }, async page => {
     const [entry] = stage.mock.world.entries;
     assert.ok(entry);
-    Object.assign(entry, { registration: 'unreachable', detail: 'connect by SSH: no answer in time' });
+    const detail_coded = note('ssh_unreachable', ...because('why', 'link_silent'));
+    Object.assign(entry, { registration: 'unreachable', detail: 'connect by SSH: no answer in time', detail_coded });
     await page.reload();
     await page.getByText('SSH で接続できません。時間内に応答がありませんでした。', { exact: true }).waitFor();
-    await refuse(page, 'appliance.check', 1000, 'the appliance was removed meanwhile');
+    await refuse(page, 'appliance.check', 1000, 'the appliance was removed meanwhile', '', {
+      name: 'visit_removed',
+      values: [],
+    });
     await page.getByRole('button', { name: `${entry.name} の操作` }).click();
     await page.getByRole('menuitem').first().click();
     await page.getByText('途中でアプライアンスが削除されました。').waitFor();
@@ -202,7 +235,7 @@ test('Japanese: refusals are worded by their word, their name, or their number',
       1000,
       'any words',
       /引き続き使用します。クライアントパスワードが違います \(ヨーロッパ\)。[^a-z]*$/,
-      ['credential_kept', 'wrong client password (region EUROPE): add it again'],
+      ['credential_kept', 'wrong client password (region EUROPE): add it again', 'oauth_password_wrong', 'EUROPE'],
     ],
     [1000, 'any words', /^クラスタは登録済みか[^a-z]*$/, ['refusal.registration_exists']],
     [
@@ -315,6 +348,8 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
     for (const [, , expected] of rows) {
       await page.locator('tr', { hasText: expected }).waitFor();
     }
-    assert.deepEqual(await englishOn(page, new RegExp(`admin|${stage.mock.world.status.name}`, 'g')), ['b (forced)']);
+    /* A comment is stored as English alone, so its cause has no code. */
+    const foreign = new RegExp(`admin|${stage.mock.world.status.name}|${seen.detail}`, 'g');
+    assert.deepEqual(await englishOn(page, foreign), ['b (forced)']);
   });
 });

@@ -12,10 +12,10 @@
  *
  * Memory comes from the given arena, and the process ends when it runs out. Any thread may call.
  *
- * Programs branch on codes, never on words. There are three exceptions: protocol/rpc/rpc_failure.c and
- * client/web/page/src/words/earlier.ts read the English of releases up to 0.4.0, and catalogue/audit.txt reads the
- * stored lines of the audit log. A failure of fail(), such as a disk error, has only its number. The Japanese web
- * interface words that number, and shows the English beside it.
+ * Programs branch on codes, never on words. There are two exceptions: protocol/rpc/rpc_failure.c
+ * reads a refusal's name in brackets, and catalogue/audit.txt reads the stored lines of the audit
+ * log. A failure of fail(), such as a disk error, has only its number. The Japanese web interface
+ * words that number, and shows the English beside it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -315,9 +315,6 @@ static int run_snapshot_save(struct cli *cli)
     if (exists && S_ISDIR(file.st_mode)) {
         return save_in_folder(cli, path, keep);
     }
-    if (cli_has(cli, "--check-all")) {
-        return cli_usage(cli, "--check-all needs a folder, and %s is not one", path);
-    }
     if (cli_has(cli, "--keep")) {
         return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
     }
@@ -363,8 +360,6 @@ const struct cli_command backup_save_commands[] = {
         .options =
             CLI_OPTIONS(CLI_OPTION("--keep", "COUNT",
                                    "When saving to a folder, keep only the newest COUNT backups"),
-                        CLI_FLAG("--check-all",
-                                 "Has no effect: every backup reads back all pieces of its folder"),
                         CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
         .run = run_snapshot_save,
     },

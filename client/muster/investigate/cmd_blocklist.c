@@ -202,7 +202,7 @@ const struct cli_command blocklist_commands[] = {
         .example = "muster blocklist add billing@evil.example --reason 'phishing of 3 May'",
         .options = CLI_OPTIONS(
             LISTS, CLI_OPTION("--expires", "SPAN", "Unblock it after this time, such as 90d")),
-        /* "dictionary create" would seem to make a dictionary. */
+        /* "blocklist create" would seem to make a blocklist. */
         .has_exact_verb = true,
         .run = run_dictionary_add,
     },

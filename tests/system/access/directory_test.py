@@ -144,6 +144,8 @@ def test_enabling_tries_the_settings_first(node: Node, slapd: Slapd) -> None:
                            ({"filter": "(((x)"}, "Bad search filter")):
         text = enable(node, slapd, 3, **changes)
         check(words in text and "nothing was changed" in text, f"{changes}: {text}")
+    closed = enable(node, slapd, 3, url=f"ldaps://127.0.0.1:{node.world.free_port()}", output="json")
+    check("link_connection" in closed, f"a closed port has no code: {closed}")
     check("hunter2" not in enable(node, slapd, 2, url="ldaps://me:hunter2@127.0.0.1"), "a URL is not repeated")
     check("No directory" in node.muster("directory", "status"), "nothing is stored so far")
     enable(node, slapd, url=f"ldaps://127.0.0.1:{node.world.free_port()},{slapd.starttls_url}")

@@ -430,7 +430,9 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       confirmed.add(who.name);
       return done();
     },
-    'access.list': () => ({ gaps: [{ node: 'mx3', cause: 'silent', detail: 'no answer in time' }] }),
+    'access.list': () => ({
+      gaps: [{ node: 'mx3', cause: 'silent', detail: 'no answer in time', detail_coded: { code: 'link_silent' } }],
+    }),
     'directory.status': () => ({ enabled: false }),
     'session.list': () => ({
       sessions: [

@@ -23,7 +23,7 @@ const PAGE = 200;
 const MALWARE = 'report:malware';
 const actions = ['sign-in', 'refused', 'search', 'open', 'report', 'download', 'relay', 'review'];
 
-function Gap({ node, cause, at, count, detail }: AccessGap) {
+function Gap({ node, cause, at, count, detail, detail_coded }: AccessGap) {
   const sentence = (sentenceFor('gap', cause) ?? 'gap_silent') as 'gap_lost';
   return (
     <div class="note" role="status">
@@ -32,7 +32,7 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
         {parts(sentence, { node: <Foreign text={node} />, time: <Moment at={at ?? null} />, n: count ?? 0 })}{' '}
         {detail && (
           <span class="dim">
-            <Foreign text={outcomeText(detail, undefined)} max={200} />
+            <Foreign text={outcomeText(detail, detail_coded)} max={200} />
           </span>
         )}
       </span>

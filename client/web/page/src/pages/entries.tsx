@@ -15,7 +15,7 @@ import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, EntryChecked, EntryNeed, EntryPins } from '../wire/types';
 import type { Said } from '../words/coded';
-import { needName, outcomeText } from '../words/trouble';
+import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
 import { Command } from './members';
@@ -56,7 +56,8 @@ function Needs({ needs = [] }: Pick<EntryChecked, 'needs'>) {
     <>
       {needs.map(need => (
         <div>
-          <b>{needName(need)}</b> <span class={`tag ${kinds[need.state]}`}>{word('need', need.state)}</span>
+          <b>{outcomeText(need.name, need.name_coded)}</b>{' '}
+          <span class={`tag ${kinds[need.state]}`}>{word('need', need.state)}</span>
           <Cause text={need.detail} coded={need.detail_coded} />
         </div>
       ))}

@@ -10,7 +10,6 @@ import { language } from '../show/settings';
 import { momentBeside, whole } from '../show/time';
 import type { CodedValue } from '../wire/types';
 import { rows } from './catalogue';
-import { earlierSaid } from './earlier';
 import { number } from './words';
 
 export type Code = keyof typeof rows;
@@ -84,12 +83,6 @@ function causeOf({ name, code, text = '' }: Value, outer: Wording): string {
       .map(value => ({ ...value, name: value.name.slice(name.length + 1) }));
     return fill(row.ja, { ...outer, row, values, depth: outer.depth + 1 });
   }
-  /* The hole `words` is always another program's. */
-  const earlier = name !== 'words' && outer.depth < DEPTH_MAX ? earlierSaid(text) : undefined;
-  const earlierRow = rowOf(earlier?.code);
-  if (earlierRow) {
-    return fill(earlierRow.ja, { ...outer, row: earlierRow, values: earlier?.values ?? [], depth: outer.depth + 1 });
-  }
   outer.details.push(text);
   return '';
 }
@@ -123,20 +116,12 @@ function pieces(sentence: string, wording: Wording): ComponentChildren[] {
   });
 }
 
-/* Of an English text that has come without its code. */
-export function earlierWords(text: string): Words | undefined {
-  const said = earlierSaid(text);
-  return said && codedWords(said);
-}
-
 /* A code that this page does not know leaves the node's English. */
 export function codedWords({ code, values = [], text = '' }: Said): Words {
   const row = rowOf(code);
   if (!row) {
     const [what = '', ...helps] = text.split('\n');
-    return (
-      (isJapanese() && earlierWords(what)) || { text: plain(what, VALUE_MAX), helps: plain(helps.join(' '), VALUE_MAX) }
-    );
+    return { text: plain(what, VALUE_MAX), helps: plain(helps.join(' '), VALUE_MAX) };
   }
   const wording: Wording = { row, values, details: [], depth: 0 };
   const [what, help = ''] = isJapanese() ? [row.ja, row.jaHelp] : [row.en, row.pageHelp ?? row.enHelp];

@@ -5,21 +5,19 @@
  */
 import { plain } from '../show/foreign';
 import type { CallError } from '../wire/call';
-import { code, type EntryNeed, type Finding, type Problem, type Registration } from '../wire/types';
+import { code, type Finding, type Problem, type Registration } from '../wire/types';
 import {
   asSentence,
+  type Code,
   codedText,
   codedWords,
-  earlierWords,
   isJapanese,
   rowOf,
   type Said,
   takeValues,
   type Words,
 } from './coded';
-import { earlierNeed, earlierSaid } from './earlier';
 import { exampleText } from './examples';
-import { registrationErrors } from './outcomes';
 import { t } from './words';
 
 export type { Words };
@@ -77,19 +75,14 @@ function errorSentences(error: CallError): Words {
     const helps = row?.pageHelp ? codedWords(said).helps : error.helps;
     return asSentence({ text: error.message, helps }, error.failure ? said : {});
   }
-  const earlier = error.failure ? undefined : earlierWords(error.message);
-  if (earlier?.helps) {
-    return earlier;
-  }
   if (row) {
     return codedWords(said);
   }
   const kind = `error.${Math.min(error.code, code.refused)}`;
-  const words = earlier ?? {
+  return {
     ...codedWords({ code: rowOf(kind) ? kind : `error.${code.internal}` }),
-    detail: error.message,
+    detail: [error.message, error.helps].filter(Boolean).join(' — '),
   };
-  return { ...words, detail: [words.detail, error.helps].filter(Boolean).join(' — ') };
 }
 
 export const errorWords = (error: CallError): Words => ({ ...errorSentences(error), refusal: error.refusal });
@@ -111,16 +104,20 @@ export function keptWords(text: string, otherwise: string, coded?: Said): Words 
   if (!isJapanese()) {
     return { text: plain(text, VALUE_MAX) };
   }
-  const said = rowOf(coded?.code) ? coded : earlierSaid(text);
-  return said ? codedWords(said) : { text: otherwise, detail: text };
+  return coded && rowOf(coded.code) ? codedWords(coded) : { text: otherwise, detail: text };
 }
 
 /* For a line of text. A module's or a gateway's own words stay as they are. */
 export const outcomeText = (text: string | undefined, coded: Said | undefined) =>
   isJapanese() ? codedText({ ...coded, text: text ?? '' }) : plain(text ?? '', VALUE_MAX);
 
-export const needName = ({ name, name_coded }: EntryNeed) =>
-  outcomeText(name, name_coded?.code ? name_coded : earlierNeed(name));
+/* By the `error_code` of a registration, where the family device_error has none. */
+const registrationErrors = new Map<string, Code>([
+  ['connector_token', 'connector_token_refused'],
+  ['module_disabled', 'relay_module_off'],
+  ['module_deleted', 'relay_module_gone'],
+  ['module_forbidden', 'relay_module_scope'],
+]);
 
 /* Of a registration's error that was stored with only the cloud's code. */
 const registrationCode = (error_code = '') => registrationErrors.get(error_code) ?? `device_error.${error_code}`;
