@@ -1,6 +1,6 @@
 /*
  * Looks up the methods of protocol/method_table.h, and decides who may call them. The fields of the
- * messages are in protocol_*.c, by subject.
+ * messages are in protocol/schema, by subject.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,12 +1,9 @@
 /*
- * The admin RPC's tables about the cluster: its members, join tokens, joining and leaving; and the
- * statement that a joining node signs. How they are written: see protocol_common.c.
+ * The statement that a joining node signs.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/protocol.h"
-
-/* ---- joining and leaving ---- */
 
 /* A signature by a node key over anything else can never be taken for one over a statement. */
 static const char statement_context[] = "muster admit statement 1";

@@ -1,11 +1,5 @@
 /*
- * The admin RPC's tables that every subject shares: options of a request, empty messages, the
- * freshness of a read, and the description of the protocol itself.
- *
- * How the tables of protocol_*.c are written: in params a field is optional if leaving it out means
- * something (the header says what). In results every number, flag and text is always there, so that
- * a reader in another language needs no defaults; lists are optional because an empty one is left
- * out. A field that is added later is optional, for an older node does not send it.
+ * Combines what several answers say about deleted records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

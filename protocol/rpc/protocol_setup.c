@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables for `muster setup`. How they are written: see protocol_common.c.
+ * The feature level that the answers of `muster setup` need.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -135,7 +135,7 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
         const struct api_token_view *token =
             (const struct api_token_view *)sources->api_tokens.items + i;
         if (outlast && is_own_token(sources, token)) {
-            add_grant(arena, RPC_GRANT_API_TOKEN, token->name,
+            add_grant(arena, GRANT_KIND_API_TOKEN, token->name,
                       CODED_GRANT_API_TOKEN(token->name, rpc_role_name((enum rpc_role)token->role)),
                       out);
         }

@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC for `muster setup` (docs/start/install.md). The methods stand in method_table.h.
+ * What the node and `muster setup` share besides the messages of protocol/schema/setup.schema.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,7 +9,6 @@
 #include "protocol/protocol.h"
 #include "protocol/schema/setup.h"
 
-#define RPC_SETUP_TEXT_SIZE_MAX 4096
 /* Below this level, a tool could take a gateway's addresses for its serial number. */
 #define RPC_SETUP_SENDERS_LEVEL 9
 
