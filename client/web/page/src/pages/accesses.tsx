@@ -10,7 +10,7 @@ import { Icon } from '../show/icon';
 import { rangeOf } from '../show/range';
 import { refine, route } from '../show/route';
 import { Moment } from '../show/time';
-import type { Access, AccessGap, Params } from '../wire/types';
+import type { Access, AccessGap, Params, Words } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { storedText } from '../words/stored';
 import { outcomeText } from '../words/trouble';
@@ -97,7 +97,7 @@ export function Accesses() {
   const { who: actor = '', text = '', action = '', before = '' } = route.value.query;
   const query: Params<'access.list'> = {
     ...(range ? { since: range.from, until: range.until } : {}),
-    ...{ actor, text, action, before: Number(before) || 0, limit: PAGE },
+    ...{ actor, text, action: action as Words['access_action'] | '', before: Number(before) || 0, limit: PAGE },
   };
   const reply = useAnswer(`access ${JSON.stringify(query)}`, () => read('access.list', query));
   const { entries = [], gaps = [], next } = reply.value ?? {};

@@ -10,6 +10,7 @@ import { Foreign, plain } from '../show/foreign';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists } from '../wire/session';
+import type { Words } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
@@ -24,7 +25,8 @@ function Create({ onClose }: { onClose: () => void }) {
   const [days, setDays] = useState('365');
   const [secret, setSecret] = useState('');
   const create = async () => {
-    setSecret((await call('api.token.create', { name: name.trim(), role, days: Number(days) })).token ?? '');
+    const wanted = { name: name.trim(), role: role as Words['caller_role'], days: Number(days) };
+    setSecret((await call('api.token.create', wanted)).token ?? '');
   };
   return secret ? (
     <Dialog

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useSideReply } from '../live/reply';
+import type { Words } from '../wire/types';
 import { asSentence, codedWords, type Said } from '../words/coded';
 import { t } from '../words/words';
 import { Failed } from './freshness';
@@ -20,7 +21,7 @@ function Line({ said }: { said: Said }) {
 
 /* `role` is the one that the user is to get, or empty for a removal. With null, nothing is asked. */
 export function useGrants(name: string, role: string | null) {
-  const reply = useSideReply('operator.grants', role === null ? null : { name, role });
+  const reply = useSideReply('operator.grants', role === null ? null : { name, role: role as Words['user_role'] | '' });
   const { grants = [], warnings = [] } = (role !== null && !reply.isAwaited && reply.value) || {};
   return {
     off: reply.isAwaited && t('looking_at', { name }),
