@@ -24,17 +24,20 @@
 #define ABSENCE_MAX_MS (7 * UINT64_C(86400000))
 
 static const char *const reason_names[FEED_GAP_REASON_COUNT] = {
-    [FEED_GAP_UNCLEAN_END] = RPC_GAP_UNCLEAN_END, [FEED_GAP_DROPPED] = RPC_GAP_DROPPED,
-    [FEED_GAP_ROTATION] = RPC_GAP_ROTATION,       [FEED_GAP_CUT_LINES] = RPC_GAP_CUT_LINES,
-    [FEED_GAP_CUT_LINKS] = RPC_GAP_CUT_LINES,     [FEED_GAP_CUT_SUBJECTS] = RPC_GAP_CUT_LINES,
+    [FEED_GAP_UNCLEAN_END] = LOSS_REASON_UNCLEAN_END,
+    [FEED_GAP_DROPPED] = LOSS_REASON_DROPPED,
+    [FEED_GAP_ROTATION] = LOSS_REASON_ROTATION,
+    [FEED_GAP_CUT_LINES] = LOSS_REASON_CUT_LINES,
+    [FEED_GAP_CUT_LINKS] = LOSS_REASON_CUT_LINES,
+    [FEED_GAP_CUT_SUBJECTS] = LOSS_REASON_CUT_LINES,
 };
 
 static struct slice cut_name(enum feed_gap_reason reason)
 {
     if (reason == FEED_GAP_CUT_LINKS) {
-        return slice_of(RPC_CUT_LINKS);
+        return slice_of(CUT_PART_LINKS);
     }
-    return slice_of(reason == FEED_GAP_CUT_SUBJECTS ? RPC_CUT_SUBJECTS : "");
+    return slice_of(reason == FEED_GAP_CUT_SUBJECTS ? CUT_PART_SUBJECTS : "");
 }
 
 /* ---------------------------------------------------------------------------------------- covers */

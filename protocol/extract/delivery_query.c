@@ -567,6 +567,9 @@ static bool is_hidden(enum record_key_kind kind)
 
 struct status delivery_query_check(struct slice text)
 {
+    if (text.size > RECORD_KEY_SIZE_MAX) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(RECORD_KEY_SIZE_MAX));
+    }
     struct arena arena = {0};
     struct search_terms terms = {0};
     const struct status status = search_terms_parse(text, &arena, &terms);

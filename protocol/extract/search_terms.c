@@ -55,6 +55,9 @@ static struct status add_key(struct search_terms *terms, struct slice key, struc
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
         return search_terms_parse(value, arena, terms);
     }
+    if (value.size > RECORD_KEY_SIZE_MAX) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_VALUE_SIZE(RECORD_KEY_SIZE_MAX));
+    }
     if (slice_equal(key, slice_of(SEARCH_KEY_ADDRESS))) {
         struct status status = check_literal(SEARCH_KEY_ADDRESS, value, arena);
         if (!failed(status)) {

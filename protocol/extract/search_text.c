@@ -505,6 +505,9 @@ static struct status add_values(struct search_term *term, const struct token *to
         arena_alloc(arena, value_count * SEARCH_VALUE_CHOICES_MAX, sizeof *term->choices);
     struct status status = OK;
     for (size_t i = 0; i < count && !failed(status); i += 2) {
+        if (tokens[i].value.size > RECORD_KEY_SIZE_MAX) {
+            return fail_as(STATUS_INVALID, CODED_SEARCH_VALUE_SIZE(RECORD_KEY_SIZE_MAX));
+        }
         key = tokens[i].key != NULL ? tokens[i].key : key;
         status = i > 0 && tokens[i].excludes ? fail_as(STATUS_INVALID, CODED_SEARCH_OR_NOT())
                                              : add_value(term, key, tokens[i], arena, terms);
@@ -833,8 +836,8 @@ static struct status list_tokens(struct slice text, struct arena *arena, struct 
 
 struct status search_terms_parse(struct slice text, struct arena *arena, struct search_terms *terms)
 {
-    if (text.size > RECORD_KEY_SIZE_MAX || !slice_is_text(text)) {
-        return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(RECORD_KEY_SIZE_MAX));
+    if (text.size > SEARCH_TEXT_SIZE_MAX || !slice_is_text(text)) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(SEARCH_TEXT_SIZE_MAX));
     }
     struct token_list list;
     struct status status = list_tokens(arena_copy(arena, text), arena, terms, &list);

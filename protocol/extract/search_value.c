@@ -101,6 +101,9 @@ static bool is_key_of(enum record_key_kind kind, struct slice text)
 
 bool search_is_question(enum record_key_kind kind, struct slice text)
 {
+    if (text.size > RECORD_KEY_SIZE_MAX) {
+        return false;
+    }
     struct arena arena = {0};
     struct record_key_list keys;
     record_question(kind, text, &arena, &keys);

@@ -1,6 +1,5 @@
 /*
- * The admin RPC's tables about affected people and held mail. How they are written: see
- * protocol_common.c.
+ * The names and CSV files of the lists of affected people.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

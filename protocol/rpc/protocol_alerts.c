@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about alerts and watches. How they are written: see protocol_common.c.
+ * Helpers for showing alerts.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about appliances. How they are written: see protocol_common.c.
+ * The name by which an appliance is shown.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

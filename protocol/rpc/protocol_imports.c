@@ -1,5 +1,5 @@
 /*
- * The fields of the messages about imports.
+ * Naming the runs of a feed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

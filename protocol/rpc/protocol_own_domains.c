@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about the site's own domains. How they are written: see protocol_common.c.
+ * Finding the site's own domain that an observable belongs to.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about reports. How they are written: see protocol_common.c.
+ * Whether the search of a report asks for anything.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

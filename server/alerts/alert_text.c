@@ -24,7 +24,7 @@ _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
                    TRIAGE_COMMENTS_MAX == STORE_ALERT_COMMENTS_MAX &&
                    TRIAGE_COMMENT_SIZE_MAX == STORE_ALERT_COMMENT_SIZE_MAX &&
                    TRIAGE_NAME_SIZE_MAX == STORE_ALERT_TEXT_SIZE_MAX &&
-                   RPC_ALERT_SEARCH_SIZE_MAX == STORE_ALERT_SEARCH_SIZE_MAX,
+                   SEARCH_TEXT_SIZE_MAX == STORE_ALERT_SEARCH_SIZE_MAX,
                "an answer takes what is stored");
 
 /* Nothing if the text is empty. */
@@ -225,7 +225,7 @@ static struct slice widen_search(const struct alert_finding *finding, struct are
         buffer_print(&text, "since:%s until:%s",
                      clock_format(number_minus(finding->first_ms, CAMPAIGN_MARGIN_MS), since),
                      clock_format(finding->last_ms + CAMPAIGN_MARGIN_MS, until));
-        search = arena_copy(arena, slice_cut(buffer_slice(&text), RPC_ALERT_SEARCH_SIZE_MAX));
+        search = arena_copy(arena, slice_cut(buffer_slice(&text), SEARCH_TEXT_SIZE_MAX));
     }
     buffer_release(&text);
     return search;

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/indicators.h"
+#include "catalogue/search_text.h"
 #include "protocol/header_address.h"
 #include "protocol/indicators.h"
 #include "protocol/link_visit.h"
@@ -437,6 +438,10 @@ struct status watch_check_search(struct slice text, struct arena *arena)
     struct search_terms terms = {0};
     struct search_terms narrowed = {0};
     struct buffer search = {0};
+    /* The text has grown since it was decoded if serial numbers have replaced appliances' names. */
+    if (text.size > STORE_WATCH_SEARCH_SIZE_MAX) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(STORE_WATCH_SEARCH_SIZE_MAX));
+    }
     struct status status = search_terms_parse(text, arena, &terms);
     if (failed(status)) {
         return status;

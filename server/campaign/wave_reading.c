@@ -12,6 +12,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/requests.h"
+#include "catalogue/search_text.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
@@ -691,6 +692,12 @@ static bool shorten(struct rpc_wave *wave)
 
 struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out)
 {
+    /* The further searches are stored in a list, whose texts have a lower limit than the first. */
+    for (size_t i = 0; i < wave->more_searches.count; i++) {
+        if (((const struct slice *)wave->more_searches.items)[i].size > CODEC_TEXTS_SIZE_MAX) {
+            return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE_IN_CASE(CODEC_TEXTS_SIZE_MAX));
+        }
+    }
     do {
         buffer_clear(out);
         const struct status status = codec_encode(&rpc_wave_codec, CODEC_TAGS, wave, out);

@@ -29,7 +29,7 @@ struct gap_group {
 
 static bool is_cut(const struct log_gap *gap)
 {
-    return slice_is(gap->span.reason, RPC_GAP_CUT_LINES);
+    return slice_is(gap->span.reason, LOSS_REASON_CUT_LINES);
 }
 
 static bool is_in_group(const struct log_gap *gap, const struct gap_group *group)

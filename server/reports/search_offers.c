@@ -378,7 +378,7 @@ void search_explain(struct report *report, const struct rpc_search *asked,
         const struct slice without = rewrite(&offering, i, i + 1, (struct rpc_search_key){0});
         terms[i] = (struct rpc_term){.values = {term->values, term->value_count},
                                      .excludes = term->excludes,
-                                     .without = slice_cut(without, RECORD_KEY_SIZE_MAX)};
+                                     .without = slice_cut(without, SEARCH_TEXT_SIZE_MAX)};
     }
     out->terms = (struct codec_list){.items = terms, .count = offering.terms.count};
     if (!failed(report->status)) {

@@ -113,8 +113,8 @@ static bool is_touched(const struct question *question, const struct log_gap *ga
                                           .newest_ms = gap->open_until_ms};
     return gap_is_told(gap, clock_now_ms()) &&
            question->scope != (gap->is_web ? ARCHIVE_MAIL : ARCHIVE_WEB) &&
-           (question->needs_links || !slice_is(gap->span.cut, RPC_CUT_LINKS)) &&
-           (question->needs_subjects || !slice_is(gap->span.cut, RPC_CUT_SUBJECTS)) &&
+           (question->needs_links || !slice_is(gap->span.cut, CUT_PART_LINKS)) &&
+           (question->needs_subjects || !slice_is(gap->span.cut, CUT_PART_SUBJECTS)) &&
            bears_on(&period, question->plan);
 }
 

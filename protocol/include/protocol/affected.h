@@ -1,6 +1,5 @@
 /*
- * Messages of the admin RPC about the people behind a search, and about mail that is held
- * (docs/guides/investigate-phishing.md). The methods stand in method_table.h.
+ * The lists of people behind a search, and their CSV files. affected.schema has the messages.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,8 +8,6 @@
 
 #include "protocol/protocol.h"
 #include "protocol/schema/affected.h"
-
-/* ---- report.affected ---- */
 
 /* Recipients of mail first, then users of the proxy. */
 enum affected_list {
@@ -44,16 +41,6 @@ static inline bool affected_list_is_web(enum affected_list list)
 /* "received", "held", ... "pictures". */
 const char *affected_list_name(enum affected_list list);
 
-/* Rows of each list in an answer with all lists, and in an answer with one. */
-#define RPC_AFFECTED_ROWS_FIRST 100
-#define RPC_AFFECTED_ROWS_MAX 1000
-/* Rows of AFFECTED_COPIES can be twice as long. */
-#define RPC_AFFECTED_COPIES_MAX 500
-#define RPC_AFFECTED_DETAIL_SIZE_MAX 400
-/* Of `next`: a person, a blank and a host. */
-#define RPC_AFFECTED_PLACE_SIZE_MAX 1024
-#define RPC_AFFECTED_LINKS_MAX 100
-
 bool affected_is_copies(struct slice list);
 
 /* The first line of a CSV file of this list, or of all. */
@@ -61,10 +48,5 @@ const char *affected_csv_titles(struct slice list);
 
 /* The lines of one list. False when memory runs out. */
 bool affected_csv_rows(struct buffer *out, const struct rpc_affected_list *list);
-
-/* ---- report.held, of a search ---- */
-
-#define RPC_HELD_PLACES_MAX 300
-#define RPC_HELD_REASONS_MAX 8
 
 #endif

@@ -31,7 +31,7 @@ void result_words_add(struct rpc_record *row, struct arena *arena);
 /* The same for a result of the help desk, from nothing but the fields that this role is shown. */
 void result_words_add_for_helpdesk(struct rpc_delivery_result *result, struct arena *arena);
 
-/* "the filter Bad_Links matched", for one of RECORD_CAUSES and what it is about. Empty without a cause. */
+/* "the filter Bad_Links matched", for a result_cause and what it is about. Empty without a cause. */
 struct coded result_words_cause(struct slice cause, struct slice name, struct arena *arena);
 
 #endif

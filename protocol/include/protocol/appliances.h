@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC about the appliances whose logs the cluster gets.
+ * Helpers for the messages of appliances.schema.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,15 +9,8 @@
 #include "protocol/protocol.h"
 #include "protocol/schema/appliances.h"
 
-#define RPC_APPLIANCES_MAX 256
-#define RPC_APPLIANCE_LOGS_MAX 32
-#define RPC_FEED_SOURCE_SIZE_MAX 112
-#define RPC_FEED_UNREAD_LINES_MIN 20
-
 /* The name to show: that of its entry, as in actions, or else `name`. */
 struct slice rpc_appliance_name(const struct rpc_appliance *appliance);
-
-#define RPC_ACCEPTANCE_SIZE_MAX 600
 
 static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {

@@ -1,5 +1,5 @@
 /*
- * Messages of records.imports and records.undo.
+ * Naming the runs of a feed. imports.schema has the messages.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,9 +8,6 @@
 
 #include "protocol/protocol.h"
 #include "protocol/schema/imports.h"
-
-#define RPC_RUN_SIZE_MAX 16
-#define RPC_IMPORTS_MAX 200
 
 /* A new name for a run of a feed. */
 void rpc_run_make(char out[RPC_RUN_SIZE_MAX + 1]);

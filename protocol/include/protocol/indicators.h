@@ -1,5 +1,5 @@
 /*
- * Lists of indicators, as people save them, and the messages of report.indicators (docs/guides/indicators.md).
+ * Lists of indicators, as people save them (docs/guides/indicators.md).
  *
  * A list may be longer than a call may be, and take longer. So the caller sends it in parts, cut anywhere,
  * and begins each with the `rest` of the answer before.
@@ -18,10 +18,6 @@
 /* Different ones in a list; the terminal and the page refuse more. A link may be looked up in two forms. */
 #define INDICATORS_MAX 20000
 
-#define INDICATOR_TEXT_SIZE_MAX ((size_t)96 << 10) /* Bytes of one part. */
-#define INDICATOR_ROWS_MAX 3000                    /* Of one answer. */
-#define INDICATOR_DOCUMENT_SIZE_MAX ((size_t)900 << 10)
-#define INDICATOR_UNREAD_MAX 10
 #define INDICATOR_UNREAD_SIZE_MAX 120
 
 /* Layouts that are no table's. The first says that the list has begun, so its format is not checked again. The
@@ -29,10 +25,6 @@
 #define INDICATOR_LAYOUT_LINES 6U
 #define INDICATOR_LAYOUT_DOCUMENT 7U
 #define INDICATOR_LAYOUT_STEP 8U
-
-/* The publisher does not want alerts for a value: MISP's to_ids is off, or STIX's valid_until has passed. */
-#define INDICATOR_MARK_UNFLAGGED "unflagged"
-#define INDICATOR_MARK_EXPIRED "expired"
 
 /* ---- Reading a list ---- */
 

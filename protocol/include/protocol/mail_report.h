@@ -1,6 +1,6 @@
 /*
- * Messages of the admin RPC about reports: how much mail there was, and whose. Each number is that of the
- * search that it opens. The methods stand in the table of protocol.h.
+ * Helpers for the messages of reports.schema. Each number of a report is that of the search that
+ * it opens.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,10 +9,6 @@
 
 #include "protocol/protocol.h"
 #include "protocol/schema/reports.h"
-
-#define RPC_FLOW_STEPS_MAX 400
-#define RPC_TOP_DEFAULT 10
-#define RPC_TOP_MAX 100
 
 /* The messages that people are told of: those of reports, or else whatever mail was found. */
 static inline uint64_t rpc_count_messages(uint64_t count, uint64_t requests, uint64_t uncounted)

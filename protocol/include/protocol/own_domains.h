@@ -1,6 +1,5 @@
 /*
- * Messages of the admin RPC about the site's own domains (docs/guides/block-sender.md). The methods stand in
- * method_table.h.
+ * The site's own domains (docs/guides/block-sender.md). own_domains.schema has the messages.
  *
  * A domain is learnt if it received at least one in 200 of the newest 2,000 delivered incoming messages. Mail for an
  * alias counts for the alias, and not for its members.
@@ -12,10 +11,6 @@
 
 #include "protocol/protocol.h"
 #include "protocol/schema/own_domains.h"
-
-/* That may be set, and that may be learnt. */
-#define RPC_OWN_DOMAINS_SET_MAX 100
-#define RPC_OWN_DOMAINS_LEARNT_MAX 200
 
 /* The own domain that a domain is, or lies below or above; for a URL, the same of its host. NULL if
  * there is none, and for other types. */

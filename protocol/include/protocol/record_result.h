@@ -15,12 +15,6 @@
 
 #define RECORD_REMARKS_MAX 8
 
-#define RECORD_CAUSES                                                                              \
-    "filter, spam, graymail, virus, malware, outbreak, dlp, analysis, sender_group, sender, "      \
-    "recipient, released, deleted, expired, category, reputation, application, warning, rule, "    \
-    "login, "                                                                                      \
-    "unopened, unreachable, removed, maybe_removed"
-
 /* One delivery in words, without its addresses. Texts borrow from the record. */
 struct record_result delivery_result(const struct delivery *delivery);
 

@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import shlex
 import time
 from typing import Any
@@ -16,9 +17,9 @@ from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.ledger import check_replicas
 from testenv.log_lines import DELIVERED, HELD, lines, request
-from testenv.page import begin, password_of
+from testenv.page import begin, download, new_script, password_of
 from testenv.stored import alerts, close_all
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 Record = dict[str, Any]
 MINUTE_MS, DAY_MS = 60_000, 86_400_000
@@ -26,6 +27,7 @@ NOW_MS = int(time.time()) * 1000
 EXIT_ERROR, EXIT_USAGE, EXIT_REFUSED = 1, 2, 3
 DIGEST = "ab" * 32
 PHISHING = ["Threat Level=3 Category=Phish Type=Phish"]
+LONGEST_LINK = "https://login.evil.example/?t=".ljust(2048, "a")
 mids = itertools.count(1)
 
 
@@ -440,3 +442,53 @@ def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
     node.call("watch.remove", {"name": "harmful-sites"})
     node.call("watch.add", {"name": "own", "search": "to:boss"})
     check_equal("with a watch of one's own", node.call("watch.list").get("offers", []), [])
+
+
+def watch_longest_link(cluster: Cluster) -> Node:
+    cluster.leader().muster("watch", "add", "link", "--indicators", "-", secret=LONGEST_LINK)
+    submit(cluster, [mail("ann@example.com", observables=[{"type": "url", "value": LONGEST_LINK}])])
+    return cluster.leader()
+
+
+def test_a_shown_search_is_taken(cluster: Cluster) -> None:
+    node = watch_longest_link(cluster)
+    (alert,) = alerts(cluster)
+    (command,) = re.findall(r"muster (records search .*)", node.muster("alert", "show", str(alert["number"])))
+    contains(node.muster(*shlex.split(command)), "給与の確認")
+    contains(node.muster("report", "affected", alert["search"]), "ann@example.com")
+
+    (row,) = cluster.call("report.indicators", {"text": LONGEST_LINK})["rows"]
+    period = {"from_ms": alert["since_ms"], "until_ms": alert["until_ms"] + 1}
+    for text in (alert["search"], row["query"]):
+        search = {"key": "query", "value": text}
+        check_equal("the count", cluster.call("report.count", {"also": [search]})["count"], 1)
+        top = cluster.call("report.top", {"kind": "sender", "search": search, **period})
+        check_equal("the senders", [one["value"] for one in top["values"]], ["it@partner.example"])
+    terms = cluster.call("records.explain", {"key": "query", "value": f"url:{LONGEST_LINK} to:bob"})["terms"]
+    check_equal("without each term", [term["without"] for term in terms], ["to:bob", f"url:{LONGEST_LINK}"])
+
+    search = {"key": "query", "value": alert["search"]}
+    case = cluster.call("case.contain", {"search": search})["case"]["id"]
+    check_equal("the case's messages", cluster.call("case.wave", {"case": case})["wave"]["message_count"], 1)
+
+    script = new_script(node, begin(cluster.world, node).address, "siem", "viewer")
+    status, found = script.call("records.search", search)
+    check_equal("by the HTTP API", (status, len(found["records"])), (200, 1))
+    contains(script.ask("GET", download("messages/messages.csv", search))[2], "給与の確認")
+
+
+def test_a_search_that_is_too_long_is_refused(cluster: Cluster) -> None:
+    node = watch_longest_link(cluster)
+
+    def refusal(*words: str) -> str:
+        return node.muster(*words, expect=EXIT_USAGE)
+
+    contains(refusal("records", "search", " or ".join([f"url:{LONGEST_LINK}"] * 3)), "at most 4352 bytes")
+    # A word that is too long must not be skipped like a dash, which would widen the search.
+    for words in ([f"url:{LONGEST_LINK}a"], ["url", f"{LONGEST_LINK}a"], ["to:ann " + "a" * 2049]):
+        contains(refusal("records", "search", *words), "a value in a search has at most 2048 bytes")
+    contains(refusal("watch", "add", "long", f"url:{LONGEST_LINK}"), "at most 2048 bytes")
+
+    case = cluster.call("case.contain", {"search": {"key": "query", "value": "from:it@partner.example"}})["case"]["id"]
+    contains(refusal("case", "contain", f"url:{LONGEST_LINK}", "--case", case, "--reason", "test", "--yes"),
+             "a further search in a case has at most 2048 bytes")
