@@ -25,10 +25,11 @@ struct codecs {
     const struct codec *skipped;
 };
 
+/* Two tables with one name, such as those of an observable, differ only in their limits. */
 static bool has_codec(const struct codecs *codecs, const struct codec *codec)
 {
     for (size_t i = 0; i < codecs->count; i++) {
-        if (codecs->items[i] == codec) {
+        if (strcmp(codecs->items[i]->name, codec->name) == 0) {
             return true;
         }
     }

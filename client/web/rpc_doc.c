@@ -10,6 +10,7 @@
 
 #include "protocol/methods.h"
 #include "protocol/protocol.h"
+#include "protocol/schema/cases.h"
 
 #define CODECS_MAX 1024
 
@@ -21,8 +22,8 @@ struct codecs {
 
 static void add_codec(struct codecs *codecs, const struct codec *codec)
 {
-    for (size_t i = 0; i < codecs->count; i++) {
-        if (codecs->items[i] == codec) {
+    for (size_t i = 0; codec != NULL && i < codecs->count; i++) {
+        if (strcmp(codecs->items[i]->name, codec->name) == 0) {
             return;
         }
     }
@@ -35,6 +36,8 @@ static void add_codec(struct codecs *codecs, const struct codec *codec)
 static void collect(struct codecs *codecs)
 {
     add_codec(codecs, &rpc_options_codec);
+    /* A record's observables have the same name, but not the limit that a request has. */
+    add_codec(codecs, &rpc_observable_codec);
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         add_codec(codecs, rpc_methods[i].params);
         add_codec(codecs, rpc_methods[i].result);

@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about what is left in a case. How they are written: see protocol_common.c.
+ * The names of the kinds of item that can be left in a case.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,7 +7,5 @@
 
 const char *left_kind_name(enum left_kind kind)
 {
-    static const char *const names[LEFT_KIND_COUNT] = {
-        "sent_data", "clicked", "connected", "replied", "site", "mailbox", "held"};
-    return names[kind];
+    return left_kind_words.items[kind];
 }

@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about remedies. How they are written: see protocol_common.c.
+ * Reading and comparing the names of quarantines.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

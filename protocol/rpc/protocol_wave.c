@@ -1,5 +1,5 @@
 /*
- * The admin RPC's tables about waves. How they are written: see protocol_common.c.
+ * A wave's lists of people: their sizes and titles.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

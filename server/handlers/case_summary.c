@@ -9,6 +9,7 @@
 #include "catalogue/message_actions.h"
 #include "catalogue/remedies.h"
 #include "catalogue/removal.h"
+#include "protocol/wave.h"
 #include "store/moves.h"
 
 /* In the order in which they are shown. */

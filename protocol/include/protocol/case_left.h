@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC about what is left to do in a case (docs/guides/cases.md).
+ * What is left to do in a case. The messages are in protocol/schema/case_left.schema.
  *
  * The list is read from the records each time, so it has the mail and the clicks that came after the containment. An
  * item is done when the logs show that, and an analyst ticks off what they cannot show. A tick holds for the item as it
@@ -28,8 +28,5 @@ enum left_kind {
 
 /* "sent_data", "clicked", ... "held". */
 const char *left_kind_name(enum left_kind kind);
-
-/* A group in an answer has at most so many items, and so has one case.tick. */
-#define LEFT_ITEMS_MAX 100
 
 #endif

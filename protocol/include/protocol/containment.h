@@ -29,12 +29,6 @@
 #include "protocol/schema/containment.h"
 #include "protocol/wave.h"
 
-#define CHOICE_TICKS_MAX 2000
-#define CHOICE_DAYS_MAX 36500
-#define DECISION_WARNINGS_MAX 32
-
-/* ---- The decision ---- */
-
 /* The copy with this index, as struct rpc_tick counts; NULL after the last. */
 const struct rpc_held_copy *containment_find_copy(const struct rpc_wave_plan *plan, size_t index);
 

@@ -1,6 +1,6 @@
 /*
- * Messages of the admin RPC about containing a wave: the mail that one search finds
- * (docs/guides/contain-campaign.md).
+ * Containing a wave: the mail that one search finds. The messages are in
+ * protocol/schema/wave.schema.
  *
  *     case.plan ─► a person ticks groups and blocks ─► case.confirm (containment.h)
  *
@@ -27,31 +27,8 @@
 #include "protocol/schema/wave.h"
 #include "protocol/triage.h"
 
-/* What a case keeps by name. It counts all. */
-#define WAVE_MESSAGES_MAX 500
-#define WAVE_RECIPIENTS_MAX 5 /* Of one message; the lists have the others. */
-#define WAVE_PEOPLE_MAX 1000  /* Rows of one list. */
-#define WAVE_LISTS_MAX 16
-#define WAVE_TEXT_SIZE_MAX 320
-#define WAVE_SEARCH_SIZE_MAX 16384
-#define WAVE_LEFT_MAX 4000
 #define WAVE_LEFT_LEVEL 6
-#define WAVE_MARKS_MAX 4000
 #define WAVE_WATCH_LEVEL 8
-#define WAVE_SEARCHES_MAX 16
-
-/* Of one plan. */
-#define WAVE_COPIES_MAX 500
-#define WAVE_BLOCKS_MAX 100
-#define WAVE_GROUPS_MAX 24
-#define WAVE_DIFFERENCES_MAX 8
-#define WAVE_EXAMPLES_MAX 3
-#define WAVE_LABELS_MAX 16
-
-#define WAVE_ACTIONS_MAX 700
-#define CASE_REPORT_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 4096U)
-
-/* ---- The wave. Cases store it with these tags. ---- */
 
 /* The people of a list such as "received"; 0 if the wave has none. */
 uint64_t wave_people(const struct rpc_wave *wave, const char *list);
