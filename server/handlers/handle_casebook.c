@@ -363,6 +363,53 @@ static struct status find_to_change(struct call *call, struct slice name, uint64
     return status;
 }
 
+static bool case_has(const struct rpc_case *casebook, const struct record_observable *given)
+{
+    const struct rpc_case_observable *stored = casebook->observables.items;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        if (slice_equal(stored[i].type, given->type) &&
+            slice_equal(stored[i].value, given->value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whatever a case shows can be dropped as it is shown. Somebody may have added it in Cisco XDR with
+ * a type that muster does not know, such as "amp_computer_guid", or with a malformed value. */
+static struct status take_dropped(struct call *call, uint64_t id, const struct codec_list *given,
+                                  struct codec_list *out)
+{
+    const struct record_observable *items = given->items;
+    struct observable *taken = arena_alloc(&call->arena, given->count, sizeof *taken);
+    *out = (struct codec_list){.items = taken, .count = given->count};
+    struct rpc_case casebook = {0};
+    struct status status = case_view(call, id, &casebook);
+    /* The state refuses a change of a case that is gone. */
+    status = status.code == STATUS_NO_MEMORY ? status : OK;
+    for (size_t i = 0; i < given->count && !failed(status); i++) {
+        if (!case_has(&casebook, &items[i])) {
+            status = take_observable(&call->arena, &items[i], &taken[i]);
+        }
+    }
+    for (size_t i = 0; i < casebook.observables.count && !failed(status); i++) {
+        use_form_of((const struct rpc_case_observable *)casebook.observables.items + i, out);
+    }
+    for (size_t i = 0; i < given->count; i++) {
+        if (taken[i].type.size == 0) {
+            taken[i] = (struct observable){.type = items[i].type, .value = items[i].value};
+        }
+    }
+    return status;
+}
+
+static struct status take_added(struct call *call, uint64_t id, const struct codec_list *given,
+                                struct codec_list *out)
+{
+    const struct status status = take_observables(call, given, out);
+    return failed(status) ? status : match_stored(call, id, out);
+}
+
 /* case.add and case.drop: their commands are alike. */
 static struct status change_observables(struct call *call, const struct rpc_case_observables *in,
                                         enum command_type type)
@@ -370,13 +417,12 @@ static struct status change_observables(struct call *call, const struct rpc_case
     struct codec_list observables = {0};
     uint64_t id = 0;
     struct status status = find_to_change(call, in->casebook, &id);
-    if (!failed(status)) {
-        status = in->observables.count == 0
-                     ? fail_as(STATUS_INVALID, CODED_CASE_OBSERVABLE_NEEDED())
-                     : take_observables(call, &in->observables, &observables);
+    if (!failed(status) && in->observables.count == 0) {
+        status = fail_as(STATUS_INVALID, CODED_CASE_OBSERVABLE_NEEDED());
     }
     if (!failed(status)) {
-        status = match_stored(call, id, &observables);
+        status = type == COMMAND_CASE_ADD ? take_added(call, id, &in->observables, &observables)
+                                          : take_dropped(call, id, &in->observables, &observables);
     }
     struct command command = {.type = type};
     if (type == COMMAND_CASE_ADD) {

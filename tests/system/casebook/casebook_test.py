@@ -8,6 +8,8 @@ import io
 import json
 import os
 
+import pytest
+from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, wait_for
@@ -193,3 +195,31 @@ def test_find_says_that_more_casebooks_match(world: World) -> None:
     exact = node.call("case.find", {"text": "overdue"})
     check((len(found["cases"]), len(exact["cases"]), exact.get("more")) == (20, 20, None), f"{found} {exact}")
     check("More casebooks match" in world.muster(node, "case", "find", "Invoice")[2], "the terminal says so")
+
+
+def test_what_cisco_xdr_adds_to_a_case_can_be_dropped(world: World, cloud: Cloud) -> None:
+    cluster = Cluster(world, 1, cloud)
+    cluster.form()
+    cluster.add_credentials()
+    node = cluster.nodes[0]
+    number = shown(node, "create", "Invoice")["case"]["id"]
+    cloud_id = wait_for("the case is saved", lambda: node.call("case.find", {"text": "Invoice"}).get("cases"),
+                        60, PASSING)[0]["cloud_id"]
+    kept = {"type": "domain", "value": "Evil.example"}
+    long_type = {"type": "certificate_common_name", "value": "login.example"}
+    dropped = [long_type, {"type": "mac_address", "value": "00:00:5e:00:53:01"}, {"type": "cisco_mid", "value": "4711"},
+               {"type": "sha256", "value": "no hash"}, {"type": "domain", "value": "evil.example"}]
+    cloud.post(f"/casebooks/{cloud_id}", {"observables": [kept, *dropped]})
+    wait_for("the case has them", lambda: node.call("case.refresh", {"case": number}) and
+             len(node.call("case.show").get("observables", [])) == 1 + len(dropped), 60, PASSING)
+
+    for method, params in (("pivot.menu", {"observable": long_type}), ("pivot.verdicts", {"observables": [long_type]})):
+        with pytest.raises(RpcError, match="must be an ip, ipv6, domain, url or sha256"):
+            node.call(method, params)
+    for one in dropped:
+        node.muster("case", "drop", number, one["value"])
+    check(values(node.call("case.show")) == [kept["value"]], f"{node.call('case.show')}")
+    wait_for("Cisco XDR has only the one that stays",
+             lambda: node.call("case.find", {"text": "Invoice"})["cases"][0]["count"] == 1, 60, PASSING)
+    with pytest.raises(RpcError, match="not an observable type"):
+        node.call("case.drop", {"case": number, "observables": [long_type]})

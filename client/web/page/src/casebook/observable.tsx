@@ -45,6 +45,9 @@ function missing(verdict: Partial<Verdict> | undefined): string {
   }
 }
 
+/* The node asks Cisco XDR about no other type, although a case can hold any. */
+export const canLookUp = (of: Observable) => ['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type);
+
 interface MarkProps {
   of: Observable;
   brief?: boolean;
@@ -62,7 +65,7 @@ export function VerdictMark({ of, brief, hidden, chosen }: MarkProps) {
   if (!exists('pivot.verdicts')) {
     return null;
   }
-  if (!['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type)) {
+  if (!canLookUp(of)) {
     /* A question that includes a mail address is refused as a whole. */
     return (
       <span class="v dim" aria-hidden="true">

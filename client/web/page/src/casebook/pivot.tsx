@@ -26,7 +26,7 @@ import { add, choosingCase, current, newCase } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
 import { Item } from './menu_item';
 import { MessageMenu } from './message_menu';
-import { isAddress, pivot, VerdictMark } from './observable';
+import { canLookUp, isAddress, pivot, VerdictMark } from './observable';
 import {
   actionName,
   isDoneToValue,
@@ -136,7 +136,7 @@ function copy(text: string): void {
 function useMenu(of: Observable) {
   const [insists, insist] = useState(false);
   const question = insists ? { observable: of } : { observable: of, unless_withheld: true };
-  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal && !isAddress(of) ? question : null);
+  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal && canLookUp(of) ? question : null);
   const withheld = insists ? undefined : reply.value?.withheld;
   const menu = reply.value?.withheld ? undefined : reply.value;
   return { menu, error: reply.error, withheld, maySend: insists || Boolean(menu), insist: () => insist(true) };
@@ -308,7 +308,7 @@ function Open({ observable: of, field, anchor, next }: OpenProps) {
             [.]
           </button>
         </div>
-        {!isAddress(of) && <Says of={of} />}
+        {canLookUp(of) && <Says of={of} />}
         <Done of={of} />
       </div>
       {change && current.value && (
@@ -342,7 +342,7 @@ function Open({ observable: of, field, anchor, next }: OpenProps) {
           {t('who_affected')}
         </Item>
       )}
-      {exists('pivot.menu') && !isAddress(of) && (
+      {exists('pivot.menu') && canLookUp(of) && (
         <>
           <hr />
           <Modules
