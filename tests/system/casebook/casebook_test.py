@@ -39,7 +39,7 @@ def terminal(cluster):
     leader, other = cluster.leader(), cluster.followers()[0]
     text = leader.muster("case", "show", expect=REFUSED)
     check("no current case" in text and "muster case create" in text, text)
-    new = shown(other, "new", "Invoice \x1b[31mphishing")
+    new = shown(other, "create", "Invoice \x1b[31mphishing")
     number = new["case"]["id"]
     check(new["case"]["current"] and new["case"]["tlp"] == "amber", f"a new case: {new}")
     found = json.loads(other.muster("-o", "json", "case", "add", "-", secret=MAIL))
