@@ -13,6 +13,8 @@
 #include "store/store.h"
 #include "store/transfer.h"
 
+/* One transfer in so many never pauses. Of the others, one in PAUSE_ONE_IN does. */
+#define STRAIGHT_ONE_IN 8U
 #define PAUSE_ONE_IN 3U
 #define PAUSED_SIZE_MAX 4096U
 
@@ -77,7 +79,8 @@ bool transfer_step(struct sim_node *to, struct sim_node *from, uint64_t index_mi
     if (to->transfer_from != from) {
         end(to);
     }
-    const bool pauses = to->sender == NULL && chance % PAUSE_ONE_IN == 0;
+    const bool pauses =
+        to->sender == NULL && chance % STRAIGHT_ONE_IN != 0 && chance % PAUSE_ONE_IN == 0;
     if (to->sender == NULL) {
         begin(to, from, path);
     }
