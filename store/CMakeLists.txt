@@ -53,7 +53,6 @@ add_room(store
         search/inventory.c
         search/key_filter.c
         search/run_filter.c
-        search/search_block.c
         search/search_index.c
         search/search_purge.c
         search/search_row.c

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "db/head.h"
+#include "search/search_row.h"
 #include "store/store.h"
 #include "store_state.h"
 
@@ -28,7 +29,17 @@ struct status store_digest_at(struct store *store, uint64_t index, struct store_
     return fail(STATUS_NOT_FOUND, "no digest is kept of index %llu", (unsigned long long)index);
 }
 
-static void mix_table(struct txn *txn, enum table table, struct mix *mix)
+/*
+ * The blocks of the index of 0.1.0 (search_index.h) count for a backup, whose header has the digest
+ * of all rows. They do not count between members: one that applied an entry with 0.8.0 has built a
+ * block, and one that applies the same entry with this release has not.
+ */
+enum blocks {
+    BLOCKS_COUNT,
+    BLOCKS_IGNORED,
+};
+
+static void mix_table(struct txn *txn, enum table table, enum blocks blocks, struct mix *mix)
 {
     struct scan scan;
     uint64_t row_count = 0;
@@ -38,6 +49,10 @@ static void mix_table(struct txn *txn, enum table table, struct mix *mix)
                                     slice_equal(scan.key, slice_of("format")))) {
             continue; /* Written by a flush; the head as applied is mixed instead. */
         }
+        if (table == TABLE_SEARCH && blocks == BLOCKS_IGNORED &&
+            *(const uint8_t *)scan.key.data == SEARCH_ROW_BLOCK) {
+            continue;
+        }
         mix_u64(mix, (uint64_t)table);
         mix_bytes(mix, scan.key);
         mix_bytes(mix, scan.value);
@@ -46,12 +61,13 @@ static void mix_table(struct txn *txn, enum table table, struct mix *mix)
     txn_check_row_count(txn, table, row_count);
 }
 
-static void mix_all(struct txn *txn, const struct head *head, struct store_digest *out)
+static void mix_all(struct txn *txn, const struct head *head, enum blocks blocks,
+                    struct store_digest *out)
 {
     struct buffer bytes = {0};
     struct mix mix = {0};
     for (int table = 0; table < TABLE_COUNT; table++) {
-        mix_table(txn, (enum table)table, &mix);
+        mix_table(txn, (enum table)table, blocks, &mix);
     }
     if (!failed(txn->status)) {
         txn_fail(txn, head_encode(head, &bytes));
@@ -68,7 +84,7 @@ struct status store_digest_deep(struct store *store, struct store_digest *out)
     txn_drain(&store->writer);
     reader_begin(&txn, store, NULL);
     txn_fail(&txn, store->writer.status);
-    mix_all(&txn, &store->head, out);
+    mix_all(&txn, &store->head, BLOCKS_COUNT, out);
     return reader_end(&txn, store, true, "digest");
 }
 
@@ -77,6 +93,6 @@ struct status store_digest_flushed(struct store *store, struct store_digest *out
     struct txn txn;
     struct head head;
     long_begin(&txn, store, &head);
-    mix_all(&txn, &head, out);
+    mix_all(&txn, &head, BLOCKS_IGNORED, out);
     return long_end(&txn, store);
 }

@@ -14,7 +14,6 @@
 #include <stdlib.h>
 
 #include "query_records.h"
-#include "search/search_block.h"
 #include "search/search_time.h"
 #include "store_state.h"
 
@@ -94,7 +93,7 @@ static uint64_t search_range(struct newest *newest, struct range range, uint64_t
 
 /* ---- Ranges ---- */
 
-/* The range that ends at `last`: a block of the released format, a span of the runs, or all dead
+/* The range that ends at `last`: all that the runs do not hold, a span of the runs, or all dead
  * letters below the trimmed. */
 static struct range range_at(struct search_time *time, uint64_t unindexed, uint64_t last)
 {
@@ -106,16 +105,7 @@ static struct range range_at(struct search_time *time, uint64_t unindexed, uint6
         return range;
     }
     if (last >= unindexed) {
-        uint64_t storage;
-        const struct slice key = u64_key(search_block_of(last), &storage);
-        struct slice value;
-        struct search_block block;
-        range.after = search_block_first(search_block_of(last)) - 1;
-        range.after = range.after < unindexed ? unindexed - 1 : range.after;
-        if (txn_get(txn, TABLE_SEARCH, key, &value) &&
-            search_block_parse(txn, key, value, &block)) {
-            range.highest_ms = block.observed_max_ms;
-        }
+        range.after = unindexed - 1;
     } else {
         range.after = (last - 1) / TIME_SPAN * TIME_SPAN;
         (void)search_time_span(time, last, &pair);
@@ -139,8 +129,8 @@ static int compare_ranges(const void *left, const void *right)
 static struct codec_list list_ranges(struct txn *txn, uint64_t last)
 {
     const uint64_t trimmed = txn->head->export.trimmed;
-    /* No range is smaller than a block, but for those at the ends and where the runs end. */
-    const size_t count_max = (last > trimmed ? last - trimmed : 0) / SEARCH_BLOCK_COUNT + 5;
+    /* No range is smaller than a span, but for those at the ends and where the runs end. */
+    const size_t count_max = (last > trimmed ? last - trimmed : 0) / TIME_SPAN + 5;
     struct search_time time = {.txn = txn};
     struct search_state state = {.unindexed = 1};
     struct codec_list list;

@@ -1,19 +1,15 @@
 /*
  * Search: the last stored first, through the runs of the index (search_walk.h), and above them, where there are
- * none yet, record by record or through the blocks of the released format (search_block.h). So the answer
- * is complete at any time.
+ * none yet, record by record. So the answer is complete at any time.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "query_records.h"
-#include "search/search_block.h"
 #include "search/search_time.h"
 #include "search/search_walk.h"
 #include "store/find_applied.h"
 #include "store/store.h"
 #include "store_state.h"
-
-#define EFFORT_OF_BLOCK ((uint64_t)500) /* It is verified whole. */
 
 /* Of a record that does not fit, and for which a compressed block was read. Those that fit are limited
  * by the size of the page. */
@@ -120,6 +116,7 @@ static void read_range(struct finding *finding, uint64_t first, uint64_t last)
     }
 }
 
+/* What the runs do not hold: fewer than INDEX_STEP records, unless index_convert is due. */
 static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
 {
     uint64_t sequences[INDEX_STEP];
@@ -134,94 +131,6 @@ static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
         if (record_row_get(finding->txn, sequences[i], &row)) {
             consider(finding, sequences[i], &row);
         }
-    }
-}
-
-/* ---- Through blocks of the released format ---- */
-
-/* The first key that is not loose, or NULL: blocks do not list bare records. */
-static const struct index_key *find_firm_key(const struct record_query *query)
-{
-    for (size_t i = 0; i < query->key_count; i++) {
-        if (!query_key_is_loose(query, i)) {
-            return &query->keys[i];
-        }
-    }
-    return NULL;
-}
-
-/* By one key; the others are compared in the record. */
-static void read_entries(struct finding *finding, const struct search_block *block, uint64_t first,
-                         uint64_t last)
-{
-    size_t begin;
-    size_t end;
-    uint64_t before = 0; /* Two keys of one record may share a hash: entries then repeat. */
-    search_block_find(block, find_firm_key(finding->query), &begin, &end);
-    while (end > begin && !has_ended(finding)) {
-        uint64_t sequence = search_block_sequence(block, --end);
-        struct record_row row;
-        if (sequence != before && sequence >= first && sequence <= last &&
-            record_row_get(finding->txn, sequence, &row)) {
-            consider(finding, sequence, &row);
-        }
-        before = sequence;
-    }
-}
-
-static void read_block(struct finding *finding, const struct search_block *block, uint64_t first,
-                       uint64_t last)
-{
-    uint64_t block_last = block->first_sequence + SEARCH_BLOCK_COUNT - 1;
-    if (!search_time_touches(&finding->time, block->observed_min_ms, block->observed_max_ms)) {
-        return;
-    }
-    if (find_firm_key(finding->query) == NULL) {
-        read_range(finding, first > block->first_sequence ? first : block->first_sequence,
-                   last < block_last ? last : block_last);
-    } else {
-        read_entries(finding, block, first, last);
-    }
-}
-
-static void read_blocks(struct finding *finding, uint64_t first, uint64_t last)
-{
-    struct txn *txn = finding->txn;
-    uint64_t key;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_SEARCH);
-    bool more = scan_seek(&scan, u64_key(search_block_of(last) + 1, &key)) ? scan_previous(&scan)
-                                                                           : scan_last(&scan);
-    for (; more && !has_ended(finding); more = scan_previous(&scan)) {
-        struct search_block block;
-        if (!search_block_parse(txn, scan.key, scan.value, &block) ||
-            block.first_sequence + SEARCH_BLOCK_COUNT <= first) {
-            break;
-        }
-        read_block(finding, &block, first, last);
-        spend(finding, EFFORT_OF_BLOCK);
-        if (finding->effort == 0 && !finding->ended) {
-            finding->next = block.first_sequence > first ? block.first_sequence : first;
-            finding->ended = true;
-        }
-    }
-    scan_close(&scan);
-}
-
-/* What the runs do not hold, down to `first`. */
-static void read_unindexed(struct finding *finding, uint64_t first, uint64_t last)
-{
-    uint64_t newest = finding->txn->head->export.last_sequence;
-    uint64_t tail_first = newest / SEARCH_BLOCK_COUNT * SEARCH_BLOCK_COUNT + 1;
-    if (first > tail_first) {
-        tail_first = first;
-    }
-    if (last >= tail_first) {
-        read_tail(finding, tail_first, last);
-        last = tail_first - 1;
-    }
-    if (last >= first && !has_ended(finding)) {
-        read_blocks(finding, first, last);
     }
 }
 
@@ -291,7 +200,7 @@ void find_records(struct finding *finding)
         (struct search_time){.txn = txn, .since_ms = query->since_ms, .until_ms = query->until_ms};
     bool indexed = search_state_get(txn, &state);
     if (last >= state.unindexed) {
-        read_unindexed(finding, first > state.unindexed ? first : state.unindexed, last);
+        read_tail(finding, first > state.unindexed ? first : state.unindexed, last);
         last = state.unindexed - 1;
     }
     if (!indexed || last < first || has_ended(finding)) {

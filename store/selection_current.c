@@ -24,7 +24,7 @@
 /* A set of so few is examined record by record, which also rules out colliding hashes. */
 #define FEW_MAX 64U
 
-/* More unindexed records lie in blocks of release 0.1.0, which list no successors. */
+/* A store has more unindexed records only before index_convert. Nothing lists their successors. */
 #define UNINDEXED_MAX (4 * INDEX_STEP)
 
 /* Records that one transaction examines. */

@@ -132,8 +132,11 @@ static struct status find_unjoined(struct reading *reading, const struct message
         return OK;
     }
     struct codec_list found = {0};
-    struct status status = store_find(reading->store, &reading->arena, &query, FIRSTS_MAX, &found,
-                                      &query.before_sequence);
+    struct status status;
+    do {
+        status = store_find(reading->store, &reading->arena, &query, FIRSTS_MAX, &found,
+                            &query.before_sequence);
+    } while (!failed(status) && found.count == 0 && query.before_sequence != 0);
     const struct record_view *views = found.items;
     for (size_t i = 0; !failed(status) && *out == NULL && i < found.count; i++) {
         status = try_source(reading, message, views[i].serial, views[i].id, out);

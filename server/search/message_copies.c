@@ -56,9 +56,11 @@ static struct status find_takeover(struct store *store, const struct delivery *d
         .keys = {{.kind = RECORD_KEY_MID, .value = slice_of(message_record_id(&next, id))}},
         .key_count = 1};
     struct codec_list found = {0};
-    struct status status = next.mid == 0 ? OK
-                                         : store_find(store, arena, &query, NAMESAKES_MAX, &found,
-                                                      &query.before_sequence);
+    struct status status = OK;
+    for (bool has_more = next.mid != 0; has_more;) {
+        status = store_find(store, arena, &query, NAMESAKES_MAX, &found, &query.before_sequence);
+        has_more = !failed(status) && found.count == 0 && query.before_sequence != 0;
+    }
     for (size_t i = 0; i < found.count && !failed(status) && last->story == NULL; i++) {
         const struct record_view *view = (const struct record_view *)found.items + i;
         const struct story_query uses = {

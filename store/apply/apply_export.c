@@ -14,7 +14,6 @@
 #include "rows/record_store.h"
 #include "rows/rows.h"
 #include "search/inventory.h"
-#include "search/search_block.h"
 #include "search/search_index.h"
 #include "store/command.h"
 
@@ -302,14 +301,6 @@ static void update_inventory(struct txn *txn, uint64_t sequence, bool leaves)
     inventory_flush(&inventory);
 }
 
-/* After a dead letter has left its place. */
-static void release_block(struct txn *txn, uint64_t sequence)
-{
-    if (search_block_first(search_block_of(sequence) + 1) - 1 <= txn->head->export.trimmed) {
-        search_block_release(txn, sequence);
-    }
-}
-
 /* What the record bears at its new place. */
 static unsigned moved_flags(struct apply *apply, uint64_t sequence, const struct record_row *row)
 {
@@ -355,7 +346,6 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     record_move(txn, retry->sequence, sequence, flags);
     txn_delete(txn, TABLE_DEAD_LETTER, u64_key(retry->sequence, &key));
     export->dead_lettered--;
-    release_block(txn, retry->sequence);
     search_index_add(txn, sequence);
     inventory_follow(txn, sequence);
     return REFUSAL_NONE;
@@ -381,6 +371,5 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     }
     forget_letter(txn, discard->sequence);
     (void)record_delete(txn, discard->sequence);
-    release_block(txn, discard->sequence);
     return REFUSAL_NONE;
 }

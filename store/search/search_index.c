@@ -5,10 +5,10 @@
  */
 #include "search_index.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "rows/identity_pages.h"
-#include "search_block.h"
 #include "search_purge.h"
 #include "search_time.h"
 #include "summary_cache.h"
@@ -357,12 +357,7 @@ static void extend_runs(struct txn *txn, struct search_state *state)
 
 static void step(struct txn *txn, struct search_state *state)
 {
-    uint64_t key;
     extend_runs(txn, state);
-    uint64_t indexed = state->unindexed - 1;
-    if (indexed % SEARCH_BLOCK_COUNT == 0) { /* There may be a block that is converted now. */
-        txn_delete(txn, TABLE_SEARCH, u64_key(search_block_of(indexed), &key));
-    }
     state_put(txn, state);
 }
 
@@ -374,41 +369,7 @@ void search_index_add(struct txn *txn, uint64_t sequence)
     }
     if (search_state_get(txn, &state) && state.unindexed + INDEX_STEP - 1 == sequence) {
         step(txn, &state);
-    } else {
-        search_block_close(txn, sequence);
     }
-}
-
-/* ---- Conversion ---- */
-
-/* Where all is trimmed, the runs begin, or go on, at the next record. */
-static void pass_trimmed(struct txn *txn, struct search_state *state)
-{
-    const struct export_counters *export = &txn->head->export;
-    uint64_t next = record_next(txn, state->unindexed);
-    next = next != 0 && next <= export->trimmed ? next : export->trimmed + 1;
-    next = (next - 1) / INDEX_STEP * INDEX_STEP + 1;
-    state->unindexed = next > state->unindexed ? next : state->unindexed;
-}
-
-uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps)
-{
-    uint64_t last = txn->head->export.last_sequence;
-    struct search_state state;
-    if (!search_state_get(txn, &state)) {
-        state = (struct search_state){.unindexed = 1, .seed = seed};
-        state_put(txn, &state);
-    }
-    for (; steps > 0 && !failed(txn->status); steps--) {
-        pass_trimmed(txn, &state);
-        if (last - state.unindexed + 1 < INDEX_STEP || last < state.unindexed) {
-            break;
-        }
-        step(txn, &state);
-    }
-    state_put(txn, &state);
-    uint64_t left = last < state.unindexed ? 0 : last - state.unindexed + 1;
-    return left < INDEX_STEP ? 0 : left;
 }
 
 /* ---- Trimming ---- */
@@ -460,6 +421,14 @@ static void delete_runs(struct txn *txn, uint64_t mark, uint64_t through, int *l
     }
 }
 
+/* Members may differ in their blocks, so these must not count against the rows of a trim. */
+static void delete_blocks(struct txn *txn, uint64_t through)
+{
+    int left = INT_MAX;
+    delete_below(txn, (struct row_series){search_row_word(SEARCH_ROW_BLOCK, 0), 12}, through,
+                 &left);
+}
+
 void search_index_trim(struct txn *txn, uint64_t sequence)
 {
     const struct row_series times = {search_row_word(SEARCH_ROW_TIMES, 0), 8};
@@ -470,7 +439,7 @@ void search_index_trim(struct txn *txn, uint64_t sequence)
         return;
     }
     summary_cache_trim(txn->summaries, sequence);
-    search_block_release(txn, sequence);
+    delete_blocks(txn, sequence);
     delete_below(txn, times, trimmed, &left);
     delete_below(txn, spans, trimmed, &left);
     const uint64_t generation = search_generation(txn);
@@ -478,6 +447,39 @@ void search_index_trim(struct txn *txn, uint64_t sequence)
         delete_runs(txn, (generation - 1) * RUN_REKEYED, trimmed, &left);
     }
     delete_runs(txn, generation * RUN_REKEYED, trimmed, &left);
+}
+
+/* ---- Conversion ---- */
+
+/* Where all is trimmed, the runs begin, or go on, at the next record. */
+static void pass_trimmed(struct txn *txn, struct search_state *state)
+{
+    const struct export_counters *export = &txn->head->export;
+    uint64_t next = record_next(txn, state->unindexed);
+    next = next != 0 && next <= export->trimmed ? next : export->trimmed + 1;
+    next = (next - 1) / INDEX_STEP * INDEX_STEP + 1;
+    state->unindexed = next > state->unindexed ? next : state->unindexed;
+}
+
+uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps)
+{
+    uint64_t last = txn->head->export.last_sequence;
+    struct search_state state;
+    if (!search_state_get(txn, &state)) {
+        state = (struct search_state){.unindexed = 1, .seed = seed};
+        state_put(txn, &state);
+    }
+    for (; steps > 0 && !failed(txn->status); steps--) {
+        pass_trimmed(txn, &state);
+        if (last - state.unindexed + 1 < INDEX_STEP || last < state.unindexed) {
+            break;
+        }
+        step(txn, &state);
+    }
+    state_put(txn, &state);
+    delete_blocks(txn, state.unindexed - 1);
+    uint64_t left = last < state.unindexed ? 0 : last - state.unindexed + 1;
+    return left < INDEX_STEP ? 0 : left;
 }
 
 /* ---- Rebuilding ---- */

@@ -11,9 +11,10 @@
  *
  * So no step grows with what is stored, and all replicas have the same rows.
  *
- * Released clusters have blocks instead (search_block.h), and go on having them until index_convert
- * begins the runs at the oldest record: they then follow through the blocks, which are deleted as they
- * are passed, until they have caught up. A search uses runs below `unindexed` and blocks above it.
+ * A store of 0.1.0 has no runs until index_convert begins them at the oldest record. They then follow
+ * the records until they have caught up. A search uses runs below `unindexed`, and reads the records
+ * above it. The index of 0.1.0, a *block* for every 4,096 sequences, is never read or written, and a
+ * block is deleted when the runs or the trimming pass it.
  *
  * Records of an earlier level lack some keys, and before level 3 have others in an older form. A run
  * cannot be changed, so a pass of index_rekey replaces the keys in the records, oldest first, and
@@ -104,7 +105,7 @@ void search_letter_forget(struct txn *txn, uint64_t sequence);
 /* Was this sequence taken into the runs? */
 bool search_index_has(struct txn *txn, uint64_t sequence);
 
-/* Go some steps of 256 sequences through the blocks, beginning the runs if there are none. Returns how many
+/* Go some steps of 256 sequences through the records, beginning the runs if there are none. Returns how many
  * sequences are left. */
 uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
 

@@ -4,7 +4,7 @@
  * All of the index lies in one table, which is derived from the others and no part of the rolling
  * digest. The highest byte of a key's first word tells what a row is:
  *
- *     0      a block of the released format (search_block.h): block
+ *     0      a block of the index of 0.1.0 (search_index.h): sequences / 4,096
  *     1-4    a page of a run of level 0 to 3 (search_run.h): run, last entry of the page
  *     5      a dead letter that outlived its run (search_index.h): hash, sequence
  *     6      the times of 256 records (search_time.h): sequences / 256

@@ -11,14 +11,13 @@
 #include "audit.h"
 #include "command_fields.h"
 #include "identity_pages.h"
-#include "search_block.h"
 #include "search_index.h"
 #include "store/command.h"
 #include "store_script.h"
 
 #define STEPS 300
-#define RECORDS_ABOVE_BLOCK 8U
-#define CONVERTED_STEPS 9 /* Of 16 that a block has. */
+#define RECORDS_MIN 4105U
+#define CONVERTED_STEPS 9 /* Of the 16 that so many records have. */
 #define ROWS_MAX 1024
 #define ROWS_OF_TABLE_MAX 40 /* From either end. */
 
@@ -62,13 +61,6 @@ static void raise_level(struct fixture *fixture)
         fixture, (struct command){.type = COMMAND_LEVEL_RAISE, .body.level_raise = {STORE_LEVEL}});
 }
 
-/* There is a block of the search index, and not much above it, which every search reads. */
-static bool is_indexed(const struct export_counters *export)
-{
-    return export->last_sequence > SEARCH_BLOCK_COUNT &&
-           export->last_sequence % SEARCH_BLOCK_COUNT > RECORDS_ABOVE_BLOCK;
-}
-
 /* Four blocks of every other record, so that plain records and those in blocks lie side by side. No
  * command would compress them while the index is being converted. */
 static void compress_some(struct txn *txn)
@@ -107,10 +99,10 @@ static void make(void)
     for (int i = 0; i < STEPS; i++) {
         (void)fixture_apply(fixture, script_next(&script, fixture));
     }
-    for (uint64_t i = 0; !is_indexed(&fixture->store->head.export); i++) {
+    for (uint64_t i = 0; fixture->store->head.export.last_sequence < RECORDS_MIN; i++) {
         fuzz_ok(fixture_try(fixture, record_command(1000 + i)));
     }
-    /* Runs below, a block above: the index of a store that is being converted. */
+    /* Runs below, none above: the index of a store that is being converted. */
     (void)search_index_convert(&fixture->store->writer, 7, CONVERTED_STEPS);
     compress_some(&fixture->store->writer);
     arena_release(&fixture->arena);

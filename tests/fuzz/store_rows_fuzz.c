@@ -15,7 +15,7 @@
 #include "fuzz_store.h"
 #include "query_records.h"
 #include "rows.h"
-#include "search_block.h"
+#include "search_index.h"
 #include "selection_private.h"
 #include "store/command.h"
 #include "store_state.h"

@@ -6,7 +6,6 @@
  */
 #include <string.h>
 
-#include "search_block.h"
 #include "store/command.h"
 #include "store_fixture.h"
 #include "store_script.h"

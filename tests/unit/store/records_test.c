@@ -7,9 +7,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "search_block.h"
 #include "store/command.h"
 #include "store_fixture.h"
+
+#define ROUND 4096U /* Sequences after which the index is trimmed. */
 
 #define MINUTE UINT64_C(60000)
 
@@ -197,9 +198,9 @@ static void test_outbox_limits(void **state)
     fixture_close(&fixture);
 }
 
-static void test_search_across_blocks(void **state)
+static void test_search_without_runs(void **state)
 {
-    const uint64_t count = 2 * SEARCH_BLOCK_COUNT + 100;
+    const uint64_t count = 2 * ROUND + 100;
     struct fixture fixture;
     bool more;
     uint64_t first;
@@ -213,7 +214,7 @@ static void test_search_across_blocks(void **state)
         check_row(id);
         CHECK_U64(find_key(&fixture, 7, id), 1);
     }
-    check_row("ten of a kind, across the border of a block");
+    check_row("ten of a kind");
     CHECK_U64(find_key(&fixture, 2, "t409"), 10);
     CHECK_U64(find_key(&fixture, 2, "t8000"), 0);
     CHECK_U64(find_key(&fixture, 9, "409"), 0);
@@ -246,7 +247,7 @@ static void test_search_across_blocks(void **state)
 
 static void test_trim(void **state)
 {
-    const uint64_t count = 2 * SEARCH_BLOCK_COUNT + 3000; /* More than one trim passes. */
+    const uint64_t count = 2 * ROUND + 3000; /* More than one trim passes. */
     struct fixture fixture;
     struct store_size before;
     struct store_size after;
@@ -332,13 +333,13 @@ static void test_retry_below_the_trimmed(void **state)
     (void)state;
     fixture_open(&fixture);
     CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
-    put_bulk(&fixture, 1, SEARCH_BLOCK_COUNT + 1);
-    CHECK_U64(fixture_apply(&fixture, rejection(0, SEARCH_BLOCK_COUNT, 5)), REFUSAL_NONE);
+    put_bulk(&fixture, 1, ROUND + 1);
+    CHECK_U64(fixture_apply(&fixture, rejection(0, ROUND, 5)), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, letter(COMMAND_RECORDS_TRIM, UINT64_MAX)), REFUSAL_NONE);
     CHECK_U64(find_key(&fixture, 7, "5"), 1);
     CHECK_U64(fixture_apply(&fixture, letter(COMMAND_DEAD_LETTER_RETRY, 5)), REFUSAL_NONE);
     CHECK_U64(find_key(&fixture, 7, "5"), 1);
-    CHECK_U64(export_of(&fixture).oldest_sequence, SEARCH_BLOCK_COUNT + 1);
+    CHECK_U64(export_of(&fixture).oldest_sequence, ROUND + 1);
     fixture_close(&fixture);
 }
 
@@ -570,7 +571,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_life_of_a_letter),
         cmocka_unit_test(test_outbox_limits),
-        cmocka_unit_test(test_search_across_blocks),
+        cmocka_unit_test(test_search_without_runs),
         cmocka_unit_test(test_trim),
         cmocka_unit_test(test_put_needs_its_sources),
         cmocka_unit_test(test_deleted_record_yields_no_neighbour),

@@ -1,7 +1,7 @@
 /*
  * The search index against a plain model: what is found and counted is what a look at every record finds, while
  * records come in with several revisions, are exported, refused, retried, discarded and trimmed, and while
- * the blocks of the released format are converted, and while records get new keys.
+ * a store without runs is converted, and while records get new keys.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -31,7 +31,7 @@
 
 #define PATH_SIZE (SCRATCH_PATH_SIZE + 256)
 #define TABLES_MAX 16
-#define BLOCK 4096U                  /* Sequences of one block of the search index. */
+#define BLOCK 4096U                  /* Sequences of one block of the index of 0.1.0. */
 #define TRIMMED ((uint64_t)4080)     /* Records put and trimmed first, to keep the files small. */
 #define LAST_RECORD ((uint64_t)4100) /* So the block is closed with sixteen records in it. */
 
@@ -270,6 +270,17 @@ static MDB_cursor *table_open(struct rows *rows, const char *table)
     return cursor;
 }
 
+/* The blocks of the index of 0.1.0 are passed over, because they are not written. */
+static bool next_row(MDB_cursor *cursor, const char *table, MDB_val *key, MDB_val *value)
+{
+    while (mdb_cursor_get(cursor, key, value, MDB_NEXT) == 0) {
+        if (strcmp(table, "search") != 0 || *(const uint8_t *)key->mv_data != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* How many rows differ, up to the first of a table; `*count` grows by those that do not. */
 static unsigned compare_table(struct rows *held, struct rows *written, const char *table,
                               size_t *count)
@@ -281,7 +292,7 @@ static unsigned compare_table(struct rows *held, struct rows *written, const cha
     bool same = true;
     do {
         for (size_t i = 0; i < 2; i++) {
-            more[i] = mdb_cursor_get(cursors[i], &keys[i], &values[i], MDB_NEXT) == 0;
+            more[i] = next_row(cursors[i], table, &keys[i], &values[i]);
         }
         same = more[0] == more[1] &&
                (!more[0] || (is_same(&keys[0], &keys[1]) && is_same(&values[0], &values[1])));
@@ -314,7 +325,7 @@ static unsigned compare(const char *held_path, const char *written_path)
         unsigned differs = compare_table(&held, &written, table, &count);
         check_row(table);
         const bool is_of_level_3 = strcmp(table, "block") == 0;
-        CHECK(differs > 0 || count > 0 || is_of_level_3);
+        CHECK(differs > 0 || count > 0 || is_of_level_3 || strcmp(table, "search") == 0);
         differing += differs;
         tables += !is_of_level_3;
     }
@@ -447,7 +458,7 @@ static void check_records(struct fixture *fixture)
     check_text(export.pause_reason, "maintenance");
     check_text(export.cloud_pause_reason, "429");
 
-    /* 4085 was sent again, as 4101; 4095 is found by the block of the index. */
+    /* 4085 was sent again, as 4101; 4095 lies within the block of the index of 0.1.0. */
     CHECK_OK(flush_and_find(fixture->store, &fixture->arena, &search, &list, &more));
     const struct record_view *record = list.items;
     CHECK_U64(list.count, 2);
@@ -498,12 +509,15 @@ static void check_read(struct fixture *fixture)
     arena_release(&fixture->arena);
 }
 
+/* As `muster digest --deep` compares members. */
 static void check_same(struct fixture *left, struct fixture *right)
 {
     struct store_digest ours;
     struct store_digest theirs;
-    CHECK_OK(store_digest_deep(left->store, &ours));
-    CHECK_OK(store_digest_deep(right->store, &theirs));
+    CHECK_OK(store_flush(left->store));
+    CHECK_OK(store_flush(right->store));
+    CHECK_OK(store_digest_flushed(left->store, &ours));
+    CHECK_OK(store_digest_flushed(right->store, &theirs));
     assert_memory_equal(ours.bytes, theirs.bytes, sizeof ours.bytes);
 }
 
@@ -579,6 +593,51 @@ static void test_read(void **state)
     }
 }
 
+/* By the digest that a backup of formats 1 to 3 has in its header. */
+static bool have_same_rows(struct fixture *left, struct fixture *right)
+{
+    struct store_digest ours;
+    struct store_digest theirs;
+    CHECK_OK(store_digest_deep(left->store, &ours));
+    CHECK_OK(store_digest_deep(right->store, &theirs));
+    return memcmp(ours.bytes, theirs.bytes, sizeof ours.bytes) == 0;
+}
+
+/* One member has the block that 0.1.0 built, and the other has applied the same entries today. */
+static void test_block_is_deleted(void **state)
+{
+    const struct command ways[] = {
+        {.type = COMMAND_INDEX_CONVERT, .body.index_convert = {.seed = 7, .steps = 1}},
+        {.type = COMMAND_RECORDS_TRIM, .body.records_trim.sequence = LAST_RECORD + 1},
+    };
+    char held[PATH_SIZE];
+    (void)state;
+    golden_path(&goldens[1], held);
+    for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++) {
+        struct fixture todays;
+        struct fixture placed;
+        fixture_open(&todays);
+        goldens[1].fill(&todays);
+        put_in_place(&placed, held);
+        check_same(&todays, &placed);
+        CHECK(!have_same_rows(&todays, &placed));
+        struct fixture *both[] = {&todays, &placed};
+        for (size_t k = 0; k < 2; k++) {
+            both[k]->at_ms = 100000;
+            apply(both[k], advance_command(4090, LAST_RECORD));
+            apply(both[k], (struct command){.type = COMMAND_MEMBER_SET,
+                                            .body.member_set = {.node_id = NODE_B, .level = 2}});
+            apply(both[k],
+                  (struct command){.type = COMMAND_LEVEL_RAISE, .body.level_raise.level = 2});
+            apply(both[k], ways[i]);
+        }
+        check_same(&todays, &placed);
+        CHECK(have_same_rows(&todays, &placed));
+        fixture_close(&placed);
+        fixture_close(&todays);
+    }
+}
+
 /* The log of before still makes the rows of before, and the store of before can be gone on from. */
 static void check_level(const char *folder, int level)
 {
@@ -636,6 +695,7 @@ int main(void)
         cmocka_unit_test(test_written_as_held),
         cmocka_unit_test(test_comparison_fails),
         cmocka_unit_test(test_read),
+        cmocka_unit_test(test_block_is_deleted),
         cmocka_unit_test(test_levels),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
