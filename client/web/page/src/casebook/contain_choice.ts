@@ -5,7 +5,7 @@
  */
 import { useRef, useState } from 'preact/hooks';
 import { call } from '../wire/call';
-import type { Decision, HeldCopy, Params, WavePlan } from '../wire/types';
+import type { Decision, HeldCopy, Params, WavePlan, Words } from '../wire/types';
 
 export type Choice = NonNullable<Params<'case.decide'>['choice']>;
 type Tick = NonNullable<Choice['ticks']>[number];
@@ -21,7 +21,7 @@ export interface ChoiceProps {
   /* The choice with what the node has not answered yet, so that a control does not spring back meanwhile. */
   wanted: Choice;
   tick: (tick: Tick) => void;
-  hold: (held: string) => void;
+  hold: (held: Words['held_choice']) => void;
   remove: (isOn: boolean) => void;
 }
 
@@ -72,7 +72,7 @@ export function useChoice(onError: (error: unknown) => void) {
     wanted,
     begin: (plan: WavePlan, choice: Choice) => ask(plan, { ...choice, links_expire: true }),
     tick: (tick: Tick) => change({ ticks: [...(asked.current.ticks ?? []), tick] }),
-    hold: (held: string) => change(held === 'release' ? { held, remove_delivered: false } : { held }),
+    hold: (held: Words['held_choice']) => change(held === 'release' ? { held, remove_delivered: false } : { held }),
     remove: (isOn: boolean) => change({ remove_delivered: isOn }),
     /* With the last tick, whose answer may still be under way. */
     settled: async (shown: Decided) => (await answer.current) ?? shown,

@@ -534,7 +534,7 @@ function KeptWave({ of, reporters }: { of: Wave; reporters: number }) {
 function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
   const [removing, setRemoving] = useState(false);
   const { id, revision, description } = of;
-  const edit = (change: { title?: string; description?: string; tlp?: string }) =>
+  const edit = (change: { title?: string; description?: string; tlp?: Case['tlp'] }) =>
     call('case.edit', { case: id, revision, description, ...change }).then(answer => put(took(answer)));
   return (
     <>
@@ -563,7 +563,7 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
           {mayCall('case.edit') && (
             <Menu
               label={t('tlp')}
-              choices={['white', 'green', 'amber', 'red'].map(tlp => ({
+              choices={(['white', 'green', 'amber', 'red'] as const).map(tlp => ({
                 name: `TLP:${tlp.toUpperCase()}`,
                 chosen: of.tlp === tlp,
                 act: () => attempt(() => edit({ tlp })),

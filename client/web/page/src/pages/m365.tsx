@@ -43,7 +43,7 @@ function Application({ m365, onClose }: FormProps) {
     >
       <Field name={t('mailbox_tenant')} value={tenant} onValue={setTenant} spellcheck={false} required />
       <Field name={t('mailbox_client_id')} value={client} onValue={setClient} spellcheck={false} required />
-      <Select name={t('m365_cloud')} value={cloud} onValue={setCloud} choices={clouds} />
+      <Select name={t('m365_cloud')} value={cloud} onValue={one => setCloud(one as typeof cloud)} choices={clouds} />
     </Dialog>
   );
 }
