@@ -9,8 +9,7 @@
 #include <stdlib.h>
 
 #include "base/text.h"
-
-#define UTF8_SIZE_MAX 4
+#include "base/utf8.h"
 
 static const struct codec_field value_fields[] = {
     CODEC_FIELD(struct coded_value, 1, name, CODEC_TEXT, CODED_NAME_SIZE_MAX),
@@ -92,17 +91,6 @@ struct coded coded_cause_get(const struct coded *coded, const char *name,
     return (struct coded){cause.code, {count > 0 ? room : NULL, count}, cause.text};
 }
 
-/* 0 if no well-formed character begins here. */
-static size_t character_size(const char *bytes, size_t size_max)
-{
-    for (size_t size = 1; size <= size_max && size <= UTF8_SIZE_MAX; size++) {
-        if (slice_is_text((struct slice){bytes, size})) {
-            return size;
-        }
-    }
-    return 0;
-}
-
 static struct slice copy_text(struct arena *arena, struct slice text, size_t size_max)
 {
     text = slice_cut(text, size_max);
@@ -112,7 +100,7 @@ static struct slice copy_text(struct arena *arena, struct slice text, size_t siz
     char *copy = arena_alloc(arena, text.size + 1, 1);
     memcpy(copy, text.data, text.size);
     for (size_t at = 0; at < text.size;) {
-        const size_t size = character_size(copy + at, text.size - at);
+        const size_t size = utf8_character_size(slice_after(text, at));
         if (size == 0) {
             copy[at++] = '?';
         }

@@ -14,6 +14,7 @@
 #include "base/alloc.h"
 #include "base/secret.h"
 #include "base/text.h"
+#include "base/utf8.h"
 
 #define BUFFER_CAPACITY_MIN 256
 
@@ -37,29 +38,6 @@ int slice_compare(struct slice left, struct slice right)
         return order;
     }
     return (left.size > right.size) - (left.size < right.size);
-}
-
-/* The number of continuation bytes after `first`, or -1 if it begins no multi-byte character; `*low`
- * and `*high` bound the first of them (RFC 3629, section 4: this is what keeps overlong forms and
- * surrogates out). */
-static int utf8_tail(uint8_t first, uint8_t *low, uint8_t *high)
-{
-    *low = 0x80;
-    *high = 0xBF;
-    if (first >= 0xC2 && first <= 0xDF) {
-        return 1;
-    }
-    if (first >= 0xE0 && first <= 0xEF) {
-        *low = first == 0xE0 ? 0xA0 : 0x80;
-        *high = first == 0xED ? 0x9F : 0xBF;
-        return 2;
-    }
-    if (first >= 0xF0 && first <= 0xF4) {
-        *low = first == 0xF0 ? 0x90 : 0x80;
-        *high = first == 0xF4 ? 0x8F : 0xBF;
-        return 3;
-    }
-    return -1;
 }
 
 /* Whether eight bytes are ASCII without NUL. A zero byte borrows, which sets its high bit. */
@@ -93,32 +71,11 @@ static size_t plain_size(const uint8_t *at, size_t left)
     return are_plain(word) ? left : size;
 }
 
-/* The size of the character at `at`; 0 if it is NUL, malformed or cut off. */
-static size_t character_size(const uint8_t *at, size_t left)
-{
-    if (*at >= 0x01 && *at <= 0x7F) {
-        return 1;
-    }
-    uint8_t low;
-    uint8_t high;
-    int tail = utf8_tail(*at, &low, &high);
-    if (tail < 0 || (size_t)tail >= left) {
-        return 0;
-    }
-    for (int i = 1; i <= tail; i++) {
-        if (at[i] < low || at[i] > high) {
-            return 0;
-        }
-        low = 0x80;
-        high = 0xBF;
-    }
-    return (size_t)tail + 1;
-}
-
 static NEVER_INLINE bool are_characters(const uint8_t *at, size_t left)
 {
     while (left > 0) {
-        size_t size = character_size(at, left);
+        const size_t size =
+            *at > 0 && *at < 0x80 ? 1 : utf8_character_size((struct slice){at, left});
         if (size == 0) {
             return false;
         }

@@ -9,9 +9,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/utf8.h"
+
 #define MARK "\xEF\xBB\xBF"
 #define MARK_SIZE 3
-#define UTF8_SIZE_MAX 4U
 #define READ_SIZE 4096
 
 /* With its mark, or, without one, by the zero in the first character, for what we read begins in ASCII. */
@@ -37,21 +38,10 @@ struct status typed_text_tidy(char *text, size_t *size)
     return OK;
 }
 
-/* Bytes of the character that begins here; 0 if none does. */
-static size_t character_size(const char *text, size_t left)
-{
-    for (size_t size = 1; size <= UTF8_SIZE_MAX && size <= left; size++) {
-        if (slice_is_text((struct slice){text, size})) {
-            return size;
-        }
-    }
-    return 0;
-}
-
 void typed_text_blank(char *text, size_t size)
 {
     for (size_t at = 0; at < size;) {
-        size_t used = character_size(text + at, size - at);
+        size_t used = utf8_character_size((struct slice){text + at, size - at});
         if (used == 0) {
             text[at] = ' ';
         }

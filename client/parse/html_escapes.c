@@ -9,10 +9,10 @@
 #include <stdlib.h>
 
 #include "access_line.h"
+#include "base/utf8.h"
 #include "cef_line.h"
 #include "line_kind.h"
 #include "text_scan.h"
-#include "utf16.h"
 
 #define NO_BREAK_SPACE 0xa0
 #define REFERENCE_SIZE 12 /* Holds "#x0010FFFF". */
@@ -67,12 +67,12 @@ static void decode(struct slice rest, const char *kept, struct buffer *out)
     struct slice before;
     buffer_clear(out);
     while (scan_until(&rest, "&", &before)) {
-        char text[UTF16_UNIT_TEXT_SIZE_MAX] = "&";
+        char text[UTF8_SIZE_MAX] = "&";
         size_t size = 1;
         struct slice behind = rest;
         const uint32_t character = scan_reference(&behind);
         if (character > 0x7f || strchr(kept, (int)character) == NULL) {
-            size = utf16_write_character(character, text);
+            size = utf8_write(character, text);
             rest = behind;
         }
         buffer_append(out, before.data, before.size);

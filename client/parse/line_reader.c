@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/utf8.h"
 #include "line_kind.h"
 #include "siem_csv.h"
 #include "text_scan.h"
@@ -52,24 +53,13 @@ bool text_is_clean(struct slice text)
     return slice_is_text(text);
 }
 
-/* The size of the character at the front of `text`, 0 if there is none that is sound. */
-static size_t character_size(struct slice text)
-{
-    for (size_t size = 1; size <= 4 && size <= text.size; size++) {
-        if (slice_is_text((struct slice){.data = text.data, .size = size})) {
-            return size;
-        }
-    }
-    return 0;
-}
-
 void text_append_clean(struct buffer *out, struct slice text)
 {
     const char *bytes = text.data;
     size_t i = 0;
     while (i < text.size) {
         struct slice rest = {.data = bytes + i, .size = text.size - i};
-        size_t size = character_size(rest);
+        size_t size = utf8_character_size(rest);
         bool sound = size > 0 && !is_control((unsigned char)bytes[i]);
         if (bytes[i] == '\t' || (size == 2 && memcmp(rest.data, NO_BREAK, 2) == 0)) {
             buffer_append(out, " ", 1);
@@ -111,7 +101,7 @@ static bool is_plain(struct slice text)
 static bool has_utf8(struct slice text)
 {
     for (size_t i = 0; i < text.size; i++) {
-        if (character_size((struct slice){(const char *)text.data + i, text.size - i}) > 1) {
+        if (utf8_character_size((struct slice){(const char *)text.data + i, text.size - i}) > 1) {
             return true;
         }
     }

@@ -5,16 +5,7 @@
  */
 #include "utf16.h"
 
-size_t utf16_write_character(uint32_t letter, char *out)
-{
-    size_t size = letter < 0x80 ? 1 : letter < 0x800 ? 2 : letter < 0x10000 ? 3 : 4;
-    for (size_t i = size; i > 1; i--) {
-        out[i - 1] = (char)(0x80U | (letter & 0x3FU));
-        letter >>= 6U;
-    }
-    out[0] = (char)(size == 1 ? letter : ((0xF00U >> size) & 0xFFU) | letter);
-    return size;
-}
+#include "base/utf8.h"
 
 size_t utf16_take_unit(struct utf16_reader *reader, uint32_t unit,
                        char out[UTF16_UNIT_TEXT_SIZE_MAX])
@@ -23,14 +14,14 @@ size_t utf16_take_unit(struct utf16_reader *reader, uint32_t unit,
     bool is_low = unit >= 0xDC00 && unit <= 0xDFFF;
     reader->high = 0;
     if (high != 0 && is_low) {
-        return utf16_write_character(0x10000 + ((high - 0xD800) << 10U) + (unit - 0xDC00), out);
+        return utf8_write(0x10000 + ((high - 0xD800) << 10U) + (unit - 0xDC00), out);
     }
-    size_t size = high != 0 ? utf16_write_character(0xFFFD, out) : 0;
+    size_t size = high != 0 ? utf8_write(0xFFFD, out) : 0;
     if (unit >= 0xD800 && unit <= 0xDBFF) {
         reader->high = unit;
         return size;
     }
-    return unit == 0xFEFF ? size : size + utf16_write_character(is_low ? 0xFFFD : unit, out + size);
+    return unit == 0xFEFF ? size : size + utf8_write(is_low ? 0xFFFD : unit, out + size);
 }
 
 size_t utf16_take_byte(struct utf16_reader *reader, unsigned char byte,

@@ -26,7 +26,4 @@ size_t utf16_take_unit(struct utf16_reader *reader, uint32_t unit,
 size_t utf16_take_byte(struct utf16_reader *reader, unsigned char byte,
                        char out[UTF16_UNIT_TEXT_SIZE_MAX]);
 
-/* Write a code point as UTF-8, in up to four bytes. Returns their number. */
-size_t utf16_write_character(uint32_t letter, char *out);
-
 #endif
