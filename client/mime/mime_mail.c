@@ -438,16 +438,6 @@ static GMimeMessage *parse_source(struct walk *walk, GString *source)
     return message;
 }
 
-/* Windows saves a text with a mark in front, and perhaps in UTF-16. The result may lie in `converted`. */
-static struct slice without_byte_order_mark(struct slice file, struct buffer *converted)
-{
-    if (slice_begins(file, "\xFF\xFE") || slice_begins(file, "\xFE\xFF")) {
-        const bool is_whole = charset_convert(NULL, "UTF-16", file, 0, converted) == CHARSET_WHOLE;
-        return is_whole ? buffer_slice(converted) : (struct slice){0};
-    }
-    return slice_begins(file, "\xEF\xBB\xBF") ? slice_after(file, 3) : file;
-}
-
 static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
 {
     if (body->walk->reading.count == TRIAGE_MAILS_MAX) {
@@ -458,7 +448,7 @@ static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
         return mime_outlook_parse(bytes, &body->walk->is_cut);
     }
     struct buffer converted = {0};
-    const struct slice text = without_byte_order_mark(bytes, &converted);
+    const struct slice text = charset_follow_mark(bytes, &converted);
     GMimeMessage *message = text.size > 0 ? mime_parse(text, &body->walk->is_cut) : NULL;
     buffer_release(&converted);
     return message;
@@ -738,7 +728,7 @@ static void read_file(struct walk *walk, struct slice file)
 static void read_saved_file(struct walk *walk, struct slice file)
 {
     struct buffer converted = {0};
-    const struct slice text = without_byte_order_mark(file, &converted);
+    const struct slice text = charset_follow_mark(file, &converted);
     if (text.size > 0) {
         read_file(walk, text);
     }

@@ -9,6 +9,9 @@
 #include <iconv.h>
 #include <string.h>
 
+#include "base/text.h"
+#include "base/utf8.h"
+
 #define BLOCK_SIZE 4096
 
 void charset_converter_release(struct charset_converter *converter)
@@ -81,4 +84,49 @@ enum charset_result charset_convert(struct charset_converter *converter, const c
                                            : CHARSET_UNKNOWN;
     charset_converter_release(&single);
     return result;
+}
+
+struct slice charset_follow_mark(struct slice file, struct buffer *room)
+{
+    if (slice_begins(file, "\xFF\xFE") || slice_begins(file, "\xFE\xFF")) {
+        if (charset_convert(NULL, "UTF-16", file, 0, room) != CHARSET_WHOLE) {
+            return (struct slice){0};
+        }
+        return room->size > 0 ? buffer_slice(room) : slice_of("");
+    }
+    (void)slice_skip(&file, "\uFEFF");
+    return file;
+}
+
+static struct status check_text(struct slice text)
+{
+    size_t line = 1;
+    for (size_t size = 0; text.size > 0; text = slice_after(text, size)) {
+        const char first = *(const char *)text.data;
+        size = utf8_character_size(text);
+        if (size == 0) {
+            return fail(STATUS_INVALID,
+                        "line %zu %s\nSave the text as UTF-8; in Excel, as \"CSV UTF-8\".", line,
+                        first == '\0' ? "is binary, or UTF-16 without a byte-order mark"
+                                      : "is not in UTF-8");
+        }
+        line += first == '\n';
+    }
+    return OK;
+}
+
+struct status charset_decode_file(struct buffer *file)
+{
+    struct buffer room = {0};
+    struct buffer decoded = {0};
+    const struct slice text = charset_follow_mark(buffer_slice(file), &room);
+    const struct status status =
+        text.data == NULL && file->size > 0
+            ? fail(STATUS_INVALID, "the text begins in UTF-16, but is damaged\nSave it as UTF-8.")
+            : check_text(text);
+    buffer_append(&decoded, text.data, text.size);
+    buffer_release(&room);
+    buffer_release(file);
+    *file = decoded;
+    return status;
 }

@@ -7,6 +7,7 @@
 #define CHARSET_H
 
 #include "base/slice.h"
+#include "base/status.h"
 
 #define CHARSET_NAME_SIZE 48
 
@@ -33,5 +34,16 @@ enum charset_result charset_convert(struct charset_converter *converter, const c
                                     struct slice text, size_t skip_size, struct buffer *out);
 
 void charset_converter_release(struct charset_converter *converter);
+
+/* The text behind a byte-order mark, in UTF-8; it may lie in `room`. A file without a mark is
+ * returned as it is. Its `data` is NULL if the mark says UTF-16, and the rest is something else. */
+struct slice charset_follow_mark(struct slice file, struct buffer *room);
+
+/*
+ * Turn a file that a user hands in into text: follow its byte-order mark, or else take it as UTF-8.
+ * Nothing is guessed, because a wrong guess yields other names: in Windows-1252, "bücher.example"
+ * would be read as "cher.example". STATUS_INVALID names the cause and the line.
+ */
+MUST_USE struct status charset_decode_file(struct buffer *file);
 
 #endif

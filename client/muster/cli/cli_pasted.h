@@ -9,8 +9,8 @@
 #include "base/arena.h"
 #include "base/status.h"
 
-/* The path "-" is stdin. STATUS_NOT_FOUND, STATUS_IO; STATUS_INVALID if it is too long or in
- * UTF-16. Other bytes that are not UTF-8 become spaces, with a warning. */
+/* The path "-" is stdin. STATUS_NOT_FOUND, STATUS_IO; STATUS_INVALID if it is too long, or if
+ * charset_decode_file() refuses it. */
 MUST_USE struct status cli_pasted_read(const char *path, struct arena *arena, struct slice *out);
 
 #endif

@@ -41,33 +41,6 @@ static const struct codec lookup_codec = CODEC(struct lookup, "lookup", lookup_f
 
 /* ---- The file ---- */
 
-/* Excel and PowerShell save "Unicode text" so. NULL for any other encoding. */
-static const char *utf16_name(const struct buffer *bytes)
-{
-    if (bytes->size < 2) {
-        return NULL;
-    }
-    if (memcmp(bytes->data, "\xFF\xFE", 2) == 0 || (bytes->data[0] != 0 && bytes->data[1] == 0)) {
-        return "UTF-16LE";
-    }
-    return memcmp(bytes->data, "\xFE\xFF", 2) == 0 || bytes->data[0] == 0 ? "UTF-16BE" : NULL;
-}
-
-static struct status convert(const char *encoding, struct buffer *text)
-{
-    struct buffer converted = {0};
-    const enum charset_result result =
-        charset_convert(NULL, encoding, buffer_slice(text), 0, &converted);
-    buffer_release(text);
-    *text = converted;
-    if (result == CHARSET_UNKNOWN) {
-        return fail(STATUS_INVALID, "the list is in UTF-16\nSave it as UTF-8.");
-    }
-    return result == CHARSET_WHOLE
-               ? OK
-               : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
-}
-
 static struct status read_text(const char *path, struct buffer *out)
 {
     struct status status = cmd_read_input(path, FILE_SIZE_MAX, out);
@@ -77,21 +50,7 @@ static struct status read_text(const char *path, struct buffer *out)
     if (!failed(status)) {
         status = indicator_format_check(buffer_slice(out));
     }
-    if (!failed(status) && utf16_name(out) != NULL) {
-        status = convert(utf16_name(out), out);
-    }
-    if (failed(status) || slice_is_text(buffer_slice(out))) {
-        return status;
-    }
-    /* A space would make "cher.example" of a name with an accent; a question mark leaves it unread. */
-    (void)fprintf(stderr, "muster: warning: the list is not in UTF-8, so letters outside ASCII "
-                          "were not read\n");
-    for (size_t i = 0; i < out->size; i++) {
-        if (out->data[i] == '\0' || (unsigned char)out->data[i] >= 0x80) {
-            out->data[i] = '?';
-        }
-    }
-    return OK;
+    return failed(status) ? status : charset_decode_file(out);
 }
 
 struct status cmd_indicators_read(const char *path, struct buffer *out)

@@ -32,10 +32,10 @@ def questions(cluster, node):
     found = told(node, "pivot", "find", secret=text)["found"]
     check([one["value"] for one in found] == ["http://sender.example/a", "sender.example", "10.0.0.1"],
           f"found: {found}")
-    path = f"{node.directory}/latin-1.eml"
-    with open(path, "w", encoding="latin-1") as file:
+    path = f"{node.directory}/saved.eml"
+    with open(path, "w", encoding="utf-16") as file:
         file.write(f"Grüße, {text}")
-    check(told(node, "pivot", "find", path)["found"] == found, "a mail in Latin-1 gives other observables")
+    check(told(node, "pivot", "find", path)["found"] == found, "a mail in UTF-16 gives other observables")
     check(not cluster.cloud.requests("/iroh/iroh-inspect/inspect"), "the text left the cluster")
     found = told(node, "pivot", "find", "--cloud", secret=text)["found"]
     check(len(found) >= 3 and len(cluster.cloud.requests("/iroh/iroh-inspect/inspect")) == 1,

@@ -84,10 +84,23 @@ def test_a_spelling_gives_its_values(node: Node, text: str, values: list[str]) -
     check_equal(text, sorted(one["value"] for one in look_up(node, text.encode())["indicators"]), sorted(values))
 
 
+@pytest.mark.parametrize("command", ["report indicators", "pivot find", "watch add list --indicators"])
+def test_every_command_reads_a_file_alike(node: Node, command: str) -> None:
+    path = pathlib.Path(node.directory, "list.txt")
+    text = "a.example\r\nbücher-shop.example\r\n"
+    for content, words in ((text.encode("cp1252"), "line 2 is not in UTF-8"),
+                           (text.encode("utf-16-le"), "UTF-16 without a byte-order mark"),
+                           (text.encode("utf-16")[:-1], "begins in UTF-16, but is damaged")):
+        path.write_bytes(content)
+        said = node.muster(*command.split(), str(path), expect=EXIT_USAGE)
+        check(words in said and "cher-shop" not in said, said)
+    for number, encoding in enumerate(("utf-8", "utf-16-le", "utf-16-be")):
+        path.write_bytes(f"\ufeff{text}".encode(encoding))
+        said = node.muster(*command.replace("list", f"list{number}").split(), str(path), "-o", "json")
+        check("2 indicators" in said if "watch" in command else "xn--bcher-shop-9db.example" in said, said)
+
+
 def test_what_cannot_be_read_is_named(node: Node) -> None:
-    found = look_up(node, "bücher.example\na.example".encode("latin-1"))
-    check_equal("another encoding", ([one["value"] for one in found["indicators"]], found["unread_count"]),
-                (["a.example"], 1))
     for text, words in (("", "no indicator"), (MD5, "no indicator"), ("PK\x03\x04", "workbook")):
         said = node.muster("report", "indicators", "-", secret=text, expect=EXIT_USAGE)
         check(words in said, said)
