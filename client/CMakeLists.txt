@@ -245,12 +245,13 @@ target_include_directories(tool PUBLIC muster PRIVATE ${CMAKE_CURRENT_SOURCE_DIR
 
 add_program(muster SOURCES muster/muster_main.c USES tool)
 
-# A hostile mail meets GMime and libgsf in this program alone. `muster` and `muster-web` start it.
+# A hostile mail meets GMime, libgsf and gumbo in this program alone. `muster` and `muster-web` start it.
 add_library(mime STATIC mime/mime_block.c mime/mime_container.c mime/mime_date.c mime/mime_header.c mime/mime_html.c
     mime/mime_mail.c mime/mime_outlook.c mime/mime_parse.c mime/mime_prose.c mime/mime_quote.c
     mime/mime_rtf.c
     mime/mime_source.c mime/mime_text.c)
-target_link_libraries(mime PUBLIC protocol PRIVATE client room_flags PkgConfig::GMIME PkgConfig::GSF)
+target_link_libraries(mime PUBLIC protocol PRIVATE client room_flags PkgConfig::GMIME PkgConfig::GSF
+    PkgConfig::GUMBO)
 target_include_directories(mime PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 set_property(TARGET mime PROPERTY ROOM_FOLDERS ${CMAKE_CURRENT_SOURCE_DIR}/mime)
 

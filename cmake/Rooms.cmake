@@ -36,13 +36,16 @@ pkg_check_modules(GSF REQUIRED IMPORTED_TARGET libgsf-1)
 pkg_check_modules(IDN2 REQUIRED IMPORTED_TARGET libidn2>=2.3)
 pkg_check_modules(PSL REQUIRED IMPORTED_TARGET libpsl)
 pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
+pkg_check_modules(GUMBO REQUIRED IMPORTED_TARGET gumbo)
 pkg_check_modules(SSH REQUIRED IMPORTED_TARGET libssh>=0.10)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 
-# Debian 12 and 13 have incompatible versions of these two. Linked statically, one package runs on both.
+# Debian 12 and 13 have incompatible versions of these three. Linked statically, one package runs on both.
 find_library(RAFT_ARCHIVE libraft.a HINTS ${RAFT_LIBDIR} REQUIRED)
 find_library(UTF8PROC_ARCHIVE libutf8proc.a HINTS ${UTF8PROC_LIBDIR} REQUIRED)
+find_library(GUMBO_ARCHIVE libgumbo.a HINTS ${GUMBO_LIBDIR} REQUIRED)
+set_property(TARGET PkgConfig::GUMBO PROPERTY INTERFACE_LINK_LIBRARIES ${GUMBO_ARCHIVE})
 set_property(TARGET PkgConfig::RAFT PROPERTY INTERFACE_LINK_LIBRARIES ${RAFT_ARCHIVE})
 set_property(TARGET PkgConfig::UTF8PROC PROPERTY INTERFACE_LINK_LIBRARIES ${UTF8PROC_ARCHIVE})
 

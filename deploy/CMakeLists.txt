@@ -76,6 +76,8 @@ install(FILES ${RAFT_PREFIX}/share/doc/libraft-dev/copyright
     DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.libraft)
 install(FILES ${UTF8PROC_PREFIX}/share/doc/libutf8proc-dev/copyright
     DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.utf8proc)
+install(FILES ${GUMBO_PREFIX}/share/doc/libgumbo-dev/copyright
+    DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.gumbo)
 # The manual, as it stands in the tree, so that its links lead somewhere.
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md
     ${PROJECT_SOURCE_DIR}/CHANGELOG.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md ${PROJECT_SOURCE_DIR}/SECURITY.md

@@ -1,11 +1,17 @@
 /*
  * One pass through HTML, without a tree.
  *
+ * gumbo reads only the names of characters. It must not be given the mail's tags, because
+ * version 0.10.1 aborts on "<table><math><td><mo><select></table>", takes more than 10 seconds for
+ * 300 KB of "<div>", and more than 800 MB for 30 KB of unclosed "<b>".
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "mime_html.h"
 
 #include <glib.h>
+#include <gumbo.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -13,6 +19,7 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define BLANKS " \t\r\n\f"
+#define NO_BREAK_SPACE 0xA0
 
 /* Each relative link repeats the base. A longer one counts as a link itself. */
 #define BASE_SIZE_MAX 256
@@ -46,25 +53,65 @@ static bool is_one_of(struct slice name, const char *const *names)
     return false;
 }
 
-/* Write the character, or the reference to one, that stands at `at`. Returns its end. */
+/* Finds the next reference such as "&eacute;", or the end. In "?a=1&copy=2" there is none. */
+static struct slice find_named(const char *at)
+{
+    while (*(at = strchrnul(at, '&')) != '\0') {
+        size_t size = 1;
+        while (g_ascii_isalnum(at[size])) {
+            size++;
+        }
+        if (size > 1 && at[size] != '=') {
+            return (struct slice){at, size + (at[size] == ';')};
+        }
+        at += size;
+    }
+    return (struct slice){at, 0};
+}
+
+/* A page whose only attribute holds all named references, each followed by a space. */
+static GString *list_named(const char *html)
+{
+    GString *page = g_string_new("<html a='");
+    for (struct slice name; (name = find_named(html)).size > 0;
+         html = (const char *)name.data + name.size) {
+        g_string_append_len(page, name.data, (gssize)name.size);
+        g_string_append(page, " ");
+    }
+    return g_string_append(page, "'>");
+}
+
+/* The page with "&#233;" for "&eacute;". An unknown name stays. The caller frees the result. */
+static char *replace_named(const char *html)
+{
+    GumboOptions options = kGumboDefaultOptions;
+    options.max_errors = 0;
+    GString *list = list_named(html);
+    GumboOutput *parsed = gumbo_parse_with_options(&options, list->str, list->len);
+    const char *meaning = gumbo_get_attribute(&parsed->root->v.element.attributes, "a")->value;
+    GString *out = g_string_new("");
+    for (struct slice name; (name = find_named(html)).size > 0;
+         html = (const char *)name.data + name.size) {
+        const char *end = strchr(meaning, ' ');
+        const bool is_known = (size_t)(end - meaning) != name.size || *meaning != '&';
+        g_string_append_len(out, html,
+                            (const char *)name.data - html + (is_known ? 0 : end - meaning));
+        for (; is_known && meaning < end; meaning = g_utf8_next_char(meaning)) {
+            const gunichar code = g_utf8_get_char(meaning);
+            char number[sizeof "&#1114111;"];
+            (void)snprintf(number, sizeof number, "&#%u;", code == NO_BREAK_SPACE ? ' ' : code);
+            g_string_append(out, number);
+        }
+        meaning = end + 1;
+    }
+    gumbo_destroy_output(&options, parsed);
+    (void)g_string_free(list, TRUE);
+    return g_string_free(g_string_append(out, html), FALSE);
+}
+
+/* Write the character, or the numeric reference to one, that stands at `at`. Returns its end. */
 static const char *put_character(struct writer *writer, const char *at)
 {
-    static const char *const names[][2] = {
-        {"&amp;", "&"},      {"&lt;", "<"},       {"&gt;", ">"},
-        {"&quot;", "\""},    {"&apos;", "'"},     {"&nbsp;", " "},
-        {"&auml;", "ä"},     {"&ouml;", "ö"},     {"&uuml;", "ü"},
-        {"&Auml;", "Ä"},     {"&Ouml;", "Ö"},     {"&Uuml;", "Ü"},
-        {"&szlig;", "ß"},    {"&colon;", ":"},    {"&period;", "."},
-        {"&sol;", "/"},      {"&bsol;", "\\"},    {"&equals;", "="},
-        {"&quest;", "?"},    {"&num;", "#"},      {"&commat;", "@"},
-        {"&percnt;", "%"},   {"&lowbar;", "_"},   {"&Tab;", "\t"},
-        {"&NewLine;", "\n"}, {"&shy;", "\u00AD"}, {"&ZeroWidthSpace;", "\u200B"}};
-    for (size_t i = 0; *at == '&' && i < COUNT(names); i++) {
-        if (strncmp(at, names[i][0], strlen(names[i][0])) == 0) {
-            put(writer, names[i][1], strlen(names[i][1]));
-            return at + strlen(names[i][0]);
-        }
-    }
     const bool is_number = at[0] == '&' && at[1] == '#';
     const bool is_hex = is_number && g_ascii_tolower(at[2]) == 'x';
     if (is_number && g_ascii_isxdigit(at[2 + is_hex])) {
@@ -311,7 +358,8 @@ static const char *read_comment(struct writer *writer, const char *at)
 bool mime_html_text(const char *html, struct buffer *out, bool *has_script)
 {
     struct writer writer = {.out = out};
-    for (const char *at = html; *at != '\0' && !writer.no_memory;) {
+    char *page = replace_named(html);
+    for (const char *at = page; *at != '\0' && !writer.no_memory;) {
         if (strncmp(at, "<!--", 4) == 0) {
             at = read_comment(&writer, at + 2);
         } else if (strncmp(at, "<![CDATA[", strlen("<![CDATA[")) == 0) {
@@ -325,6 +373,7 @@ bool mime_html_text(const char *html, struct buffer *out, bool *has_script)
             at = put_character(&writer, at);
         }
     }
+    g_free(page);
     g_free(writer.base);
     *has_script = writer.has_script;
     return !writer.no_memory;

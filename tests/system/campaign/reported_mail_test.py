@@ -349,6 +349,28 @@ def test_an_attachment_that_opens_a_site(analyst: Analyst, name: str, content: s
                 ["mail_script_unread"] * has_script)
 
 
+def links_of_page(analyst: Analyst, page: str) -> list[str]:
+    return read(analyst, source(EVE, "ann@home.example", SUBJECT, page, Content_Type="text/html"))[0]["links"]
+
+
+@pytest.mark.parametrize("written, link", [
+    ("https://caf&eacute;.example/menu", "https://xn--caf-dma.example/menu"),
+    ("https://caf&eacute.example/menu", "https://xn--caf-dma.example/menu"),
+    ("https&colon;&sol;&sol;&fjlig;ord&period;example/a&plus;b", "https://fjord.example/a+b"),
+    ("https://kit.test/?a=1&amp;b=2&copy=3&notes&unknown;4", "https://kit.test/?a=1&b=2&copy=3&notes&unknown;4"),
+])
+def test_named_characters_are_read_as_a_browser_does(analyst: Analyst, written: str, link: str) -> None:
+    check_equal(written, links_of_page(analyst, f'<a href="{written}">Menu</a>'), [link])
+
+
+@pytest.mark.parametrize("before", [
+    "<div>" * 300_000, "".join(f"<b id={i}><p>x" for i in range(90_000)), "&ab" * 200_000,
+    "<table><math><td><mo><select></table>",
+], ids=["deep", "unclosed", "references", "misplaced"])
+def test_hostile_html_hides_no_link(analyst: Analyst, before: str) -> None:
+    check_equal("the links", links_of_page(analyst, f'{before}<a href="{LINK}">Pay</a>'), [LINK])
+
+
 def test_links_as_mail_programs_follow_them(analyst: Analyst) -> None:
     for kind, body, link in (("html", '<a href="www.kit.test/a">Pay</a><script>go()</script>', "http://www.kit.test/a"),
                              ("plain", "> Pay <https://kit.te\n> st/op\n> en> now", LINK)):
