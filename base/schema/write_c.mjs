@@ -4,6 +4,7 @@
  *   write_c.mjs LIBRARY FOLDER [--public]
  *
  * For LIBRARY/schema/SUBJECT.schema, FOLDER gets LIBRARY/schema/SUBJECT.h, and one LIBRARY_schema.c has all tables.
+ * LIBRARY_schema_codecs lists those tables, and ends with NULL.
  * With --public, the tables also have the meaning of each field, for the reference.
  *
  * A header has no comments and is written only if it changes, so a better comment recompiles one file.
@@ -146,12 +147,21 @@ const wordsInC = ({ name, words }) => [
   `const struct codec_words ${name}_words = {"${name}", ${name}_items, ${words.length}};`,
 ];
 
+/** @type {(all: Message[]) => string[]} */
+const indexInC = all => [
+  `extern const struct codec *const ${library}_schema_codecs[];`,
+  `const struct codec *const ${library}_schema_codecs[] = {`,
+  ...all.map(({ name }) => `    &${name}_codec,`),
+  '    NULL};',
+];
+
 /* A limit may be any constant of the library's public headers. */
 /** @type {(headers: string[]) => string[]} */
 const tablesInC = headers => [
   ...[...headers.map(name => `${library}/${name}`), ...schema.subjects.map(headerOf)].map(one => `#include "${one}"`),
   ...wordLists.flatMap(wordsInC),
   ...messages.filter(message => !message.header).flatMap(tableInC),
+  ...indexInC(messages.filter(message => !message.header)),
 ];
 
 /** @type {(path: string, lines: string[]) => void} */

@@ -33,6 +33,12 @@ foreach(family problem refusal note)
         ${NODE} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs manual ${family})
 endforeach()
 
+# Not among those: what is stored must not follow the code.
+add_executable(stored_formats stored_formats.c)
+target_link_libraries(stored_formats PRIVATE store protocol room_flags)
+add_check(system.stored_formats run ci
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stored_formats_test.sh $<TARGET_FILE:stored_formats>)
+
 # The cloud's workers with a real store, against the simulated cloud.
 add_library(cloud_world STATIC cloud_world.c)
 target_include_directories(cloud_world PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}
