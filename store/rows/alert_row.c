@@ -1,5 +1,5 @@
 /*
- * The stored form of alerts and watches, and how findings add up.
+ * Reading and writing alerts and watches, and how findings add up.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The stored form of the row about backups.
+ * Reading and writing the row about backups.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

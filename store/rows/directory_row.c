@@ -1,5 +1,5 @@
 /*
- * The stored form of the directory's row.
+ * Reading and writing the directory's row.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The stored form of the entries of appliances, and what is read from them.
+ * Reading and writing the entries of appliances, and what is read from them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Leftovers: their fields, marks and places.
+ * Leftovers: their marks and places.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The stored form of leftovers, and how they are compared. store/leftover.h has the overview.
+ * How leftovers are made and compared. store/leftover.h has the overview.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

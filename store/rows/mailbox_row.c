@@ -1,5 +1,5 @@
 /*
- * The stored form of the mailbox's settings, and of its memory of reports.
+ * Reading and writing the mailbox's settings, and its memory of reports.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Field tables of stored rows. Tags are on disk for ever.
+ * Reading and writing the rows that rows.h names.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

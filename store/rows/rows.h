@@ -1,5 +1,5 @@
 /*
- * Rows as they are stored, and the rows of the meta table by name.
+ * The rows of the cluster, its registration and its export, by name.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

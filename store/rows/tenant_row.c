@@ -1,5 +1,5 @@
 /*
- * The stored form of the connection to Microsoft 365.
+ * Reading and writing the row of the connection to Microsoft 365.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * The stored form of undone messages.
+ * Reading and writing the rows of undone messages.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -14,14 +14,9 @@
 #include "base/status.h"
 #include "store/schema/backup.h"
 
-#define BACKUP_KEYS_MAX 16
-#define BACKUP_KEY_ID_SIZE 8      /* Hex digits. */
-#define BACKUP_PUBLIC_KEY_SIZE 32 /* X25519. */
-#define BACKUP_PLACE_SIZE_MAX 255
-
 struct store;
 
-/* All zero before the first of the commands above. */
+/* All zero before the first recovery key or snapshot. */
 MUST_USE struct status store_backup(struct store *store, struct arena *arena,
                                     struct backup_view *out);
 

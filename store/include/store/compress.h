@@ -16,9 +16,6 @@
 
 struct store;
 
-/* Blocks in one command: some milliseconds of work. */
-#define STORE_COMPRESS_BLOCKS_MAX 32
-
 /* How far a leader has looked for plain records. Zero begins with the oldest. */
 struct compress_position {
     /* No record up to this sequence is looked at. */

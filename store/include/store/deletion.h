@@ -1,5 +1,5 @@
 /*
- * Deleting records, from level 4 on: the commands. server/retention/deleter.h has the overview.
+ * Deleting records, from level 4 on: reasons and holds. server/retention/deleter.h has the overview.
  *
  * The leader chooses whole messages, which takes their bodies, and lists their records. Apply checks that nothing
  * in the state objects to the choice, so a command that was overtaken deletes nothing.
@@ -12,6 +12,7 @@
 #include "store/compress.h"
 #include "store/schema/deletion.h"
 #include "store/schema/imports.h"
+#include "store/schema/types.h"
 
 #define DELETION_LEVEL 4
 
@@ -38,13 +39,6 @@ static inline bool deletion_is_for_limit(uint64_t reason)
 {
     return reason == DELETION_RECORDS_MAX || reason == DELETION_SPACE;
 }
-
-/* Of one command: some milliseconds of work. */
-#define DELETION_RECORDS_MAX_COUNT 12000
-#define DELETION_BLOCKS_MAX 128
-
-/* Of the name of a feed's run (store/imports.h). */
-#define STORE_RUN_SIZE_MAX 16
 
 /* What keeps records from being deleted, as bits. */
 enum deletion_hold {

@@ -16,11 +16,6 @@
 
 struct store;
 
-#define STORE_ENTRIES_MAX 64
-#define STORE_PROVEN_MAX 16
-#define STORE_PUBLIC_KEY_SIZE_MAX 1024
-#define STORE_ENTRY_CA_SIZE_MAX 4096
-
 /* How the URL of a REST API ends. */
 #define ENTRY_BASE_OF_GATEWAY "/esa/api/v2.0"
 #define ENTRY_BASE_OF_MANAGER "/sma/api/v2.0"

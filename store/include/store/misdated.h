@@ -18,9 +18,6 @@
 #include "store/schema/deletion.h"
 #include "store/store.h"
 
-/* Of each list. Beyond it, the nearest period is widened. */
-#define MISDATED_PERIODS_MAX 8U
-
 /* For the thread that applies. */
 MUST_USE struct status store_misdated(struct store *store, struct arena *arena,
                                       struct misdated *out);

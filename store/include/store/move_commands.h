@@ -1,5 +1,5 @@
 /*
- * Moves: one row for each delivered copy that somebody has ordered out of its mailbox, and the commands that change it.
+ * Moves: one row for each delivered copy that somebody has ordered out of its mailbox, and its states.
  *
  *     waiting ──► moving ──► removed ──undo──► restoring ──► restored
  *        │          ├──► unknown ─────undo──────►  ├──► not restored ──undo──► restoring
@@ -19,11 +19,6 @@
 
 #include "store/schema/moves.h"
 #include "store/values.h"
-
-#define STORE_MOVE_KEY_SIZE 16
-#define STORE_MOVE_TEXT_SIZE_MAX 1024
-/* Rows that one command adds, changes or undoes. */
-#define STORE_MOVES_STEP_MAX 10000
 
 /* Stored: never renumbered. A case lists its rows in this order, so those that need a person come first. */
 enum move_state {

@@ -31,8 +31,6 @@ MUST_USE struct status store_revoked_tokens(struct store *store, struct arena *a
 /* Whether the actor is a local user who has been demoted or removed. True if the state cannot be read. */
 bool store_is_former_admin(struct store *store, struct arena *arena, struct slice actor);
 
-#define STORE_PROXY_GROUP_SIZE_MAX 512
-
 /* STATUS_NOT_FOUND while no reverse proxy is enabled. */
 MUST_USE struct status store_proxy(struct store *store, struct arena *arena,
                                    struct proxy_enable *out);

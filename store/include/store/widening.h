@@ -6,7 +6,7 @@
 #ifndef STORE_WIDENING_H
 #define STORE_WIDENING_H
 
-#include "store/schema/credentials.h"
+#include "store/schema/export.h"
 #include "store/store.h"
 
 #define STORE_WIDENINGS_LEVEL 5
