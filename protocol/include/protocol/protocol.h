@@ -136,9 +136,6 @@ MUST_USE struct status rpc_admit_statement(const struct rpc_admit *admit, struct
  * cluster id (16), then up to 5 members, each the size of its RPC address (a byte), the address, and the
  * SHA-256 of its key (32), and a CRC-32C of all before it. The joiner talks to these members alone, and
  * proves that it has the secret without telling it.
- *
- * "muster1." is the same without the keys: any node with a certificate of the cluster is believed, and is
- * told the secret. Such a token is made as long as a member's program is of version 0.1.0.
  */
 #define RPC_JOIN_TOKEN_ADDRESSES_MAX 5
 #define RPC_CLUSTER_ID_SIZE 16 /* As bytes; twice as many hexadecimal digits. */
@@ -150,7 +147,6 @@ struct join_token {
     uint8_t cluster_id[RPC_CLUSTER_ID_SIZE];
     size_t address_count; /* 1 to RPC_JOIN_TOKEN_ADDRESSES_MAX */
     char addresses[RPC_JOIN_TOKEN_ADDRESSES_MAX][128];
-    bool named; /* It has `keys`, as many as addresses. */
     uint8_t keys[RPC_JOIN_TOKEN_ADDRESSES_MAX][32];
 };
 /* STATUS_FULL: longer than RPC_JOIN_TOKEN_SIZE_MAX; with an address less it may fit. */
@@ -158,7 +154,7 @@ MUST_USE struct status join_token_format(const struct join_token *token, struct 
 /* STATUS_INVALID says what is wrong with it (cut, mistyped, another version), never its content. */
 MUST_USE struct status join_token_parse(struct slice text, struct join_token *out);
 
-/* Is this the SHA-256 of the key of a member that the token names? Of a token that names none, yes. */
+/* Is this the SHA-256 of the key of a member that the token names? */
 bool join_token_names(const struct join_token *token, const uint8_t key_hash[32]);
 
 #define RPC_BINDING_SIZE 32 /* What both ends of one TLS connection know: stream_binding(). */
