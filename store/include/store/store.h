@@ -100,7 +100,8 @@ MUST_USE struct status store_digest_at(struct store *store, uint64_t index,
  * write buffer first; if that fails, so does the next flush. */
 MUST_USE struct status store_digest_deep(struct store *store, struct store_digest *out);
 
-/* The same of what was flushed last. Any thread, while others apply. */
+/* The same of what was flushed last, for comparing members: it leaves out the index of 0.1.0. Any
+ * thread, while others apply. */
 MUST_USE struct status store_digest_flushed(struct store *store, struct store_digest *out);
 
 /* A checkpoint (command.h) found that this replica and the leader of that time differ. */

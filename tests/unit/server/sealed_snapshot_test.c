@@ -185,6 +185,9 @@ static void test_formats(void **state)
         CHECK_SLICE(header.cluster, slice_of("office"));
         CHECK_OK(snapshot_unpack(snapshot, secret_slice(&keys), out));
         CHECK_U64(size_of(out), OLD_BACKUP_IMAGE_SIZE);
+        if (keys.pages == NULL) {
+            abort();
+        }
         /* The body's key comes from the last key. In format 3, that is not the cluster key. */
         ((uint8_t *)keys.pages)[keys.size - 1] ^= 1U;
         CHECK_CODE(snapshot_unpack(snapshot, secret_slice(&keys), -1), STATUS_CORRUPT);
