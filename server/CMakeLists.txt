@@ -40,9 +40,6 @@ add_room(server
         cloud/cloud_verify.c
         cloud/connector.c
         cloud/ctia.c
-        cloud/device_secrets.c
-        cloud/exchange.c
-        cloud/exchange_error.c
         cloud/exporter.c
         cloud/instance.c
         cloud/pivot_answer.c

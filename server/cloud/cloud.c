@@ -27,12 +27,6 @@ uint64_t cloud_now_ms(void *context)
     return cloud->context.ops->now_ms(cloud->context.context);
 }
 
-bool cloud_speaks_exchange(const struct cloud *cloud)
-{
-    const char *url = cloud->endpoints[REGION_AMERICAS].row.sse_url;
-    return url != NULL && url[0] != '\0';
-}
-
 const struct endpoints *cloud_endpoints(const struct cloud *cloud, enum region region)
 {
     return &cloud->endpoints[region].row;
@@ -274,9 +268,6 @@ static struct status copy_endpoints(struct cloud_endpoints *copy, const struct e
     if (!failed(status)) {
         status = copy_url(from->ctia_url, copy->urls[FAMILY_PRIVATE_INTEL], &copy->row.ctia_url);
     }
-    if (!failed(status)) {
-        status = copy_url(from->sse_url, copy->urls[FAMILY_EXCHANGE], &copy->row.sse_url);
-    }
     if (failed(status)) {
         return status;
     }
@@ -290,7 +281,6 @@ static void free_cloud(struct cloud *cloud)
     for (size_t i = 0; i < REGION_COUNT; i++) {
         buffer_release(&cloud->endpoints[i].ca_pem);
     }
-    secret_release(&cloud->device_key);
     free(cloud);
 }
 

@@ -125,12 +125,11 @@ MUST_USE struct status cloud_try(struct cloud *cloud, const struct credential_vi
                                  cloud_tried done, void *argument);
 
 /*
- * Does the cloud list an appliance of this serial? Asked with the selected credentials, in
- * their region. CLOUD_CHECK_UNREACHABLE whenever it could not be asked; `reason` then says why.
- * `device_id` is empty unless a device is listed, and lasts only for the callback.
+ * Is the appliance of this serial the machine of another cluster's relay? Asked with the selected
+ * credentials, in their region. CLOUD_CHECK_UNREACHABLE whenever the cloud could not be asked;
+ * `reason` then says why.
  */
-typedef void (*cloud_lookup_done)(void *argument, enum cloud_check answer, struct slice device_id,
-                                  struct status reason);
+typedef void (*cloud_lookup_done)(void *argument, enum cloud_check answer, struct status reason);
 void cloud_lookup(struct cloud *cloud, struct slice serial, cloud_lookup_done done, void *argument);
 
 /*

@@ -71,6 +71,24 @@ static void make_guid(const struct registration_view *intent, struct slice clust
                    hex + 16, hex + 20);
 }
 
+/* The numeric host of "host:port" or "[v6]:port"; empty for a name. */
+static struct slice address_of(struct slice peer_address)
+{
+    const char *bytes = peer_address.data;
+    const char *colon = peer_address.size > 0 ? memrchr(bytes, ':', peer_address.size) : NULL;
+    struct slice host = {bytes, colon != NULL ? (size_t)(colon - bytes) : 0};
+
+    if (host.size > 2 && bytes[0] == '[' && bytes[host.size - 1] == ']') {
+        return (struct slice){bytes + 1, host.size - 2};
+    }
+    for (size_t i = 0; i < host.size; i++) {
+        if (strchr("0123456789.", bytes[i]) == NULL) {
+            return (struct slice){0};
+        }
+    }
+    return host;
+}
+
 static void on_step(struct connector_call *call, const struct connector_answer *answer);
 
 static struct status create(struct cloud *cloud, struct arena *arena,
@@ -87,7 +105,7 @@ static struct status create(struct cloud *cloud, struct arena *arena,
         return status;
     }
     /* Published code always sends an address, by default this one. */
-    const struct slice ip = cloud_address_of(member.peer_address);
+    const struct slice ip = address_of(member.peer_address);
     const struct connector_client client = {
         .guid = connector->guid,
         .name = member.name,

@@ -1,12 +1,8 @@
 /*
  * Asking the cloud whether it lists an appliance.
  *
- *     asked for ──► next turn of the loop ──► with a token? ──no──► wait for one
- *                                                 │ yes                 │
- *                                                 └──► list by serial ◄─┘ ──► answered
- *
- * The real cloud publishes no list of devices. There, the list of modules tells whether the appliance is the machine
- * of another cluster's relay.
+ * The cloud publishes no list of devices, but its list of modules tells whether the appliance is
+ * the machine of another cluster's relay. A lookup begins at the end of the loop's turn.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,68 +16,13 @@
 
 #define PAGE_TIMEOUT_MS 5000 /* A join waits for it. */
 
-static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct slice device_id,
-                   struct status reason)
+static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct status reason)
 {
     cloud_lookup_done done = lookup->done;
     void *argument = lookup->argument;
 
-    if (lookup->token != NULL) {
-        oauth_give_back(lookup->token);
-    }
     *lookup = (struct cloud_lookup){0};
-    done(argument, check, device_id, reason);
-}
-
-static void on_list(struct exchange_call *call, const struct exchange_answer *list)
-{
-    struct cloud_lookup *lookup = call->context;
-
-    if (list->result != EXCHANGE_DONE) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), list->reason);
-    } else if (!list->listed) {
-        answer(lookup, CLOUD_CHECK_UNREGISTERED, slice_of(""), OK);
-    } else {
-        answer(lookup, CLOUD_CHECK_REGISTERED, list->device_id, OK);
-    }
-}
-
-static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *token);
-
-static struct status list_devices(struct cloud_lookup *lookup)
-{
-    struct cloud *cloud = lookup->cloud;
-    struct exchange_target target = {
-        .http = cloud->http,
-        .region = lookup->region,
-        .endpoints = cloud_endpoints(cloud, lookup->region),
-    };
-
-    lookup->token = oauth_take(&cloud->oauth);
-    if (lookup->token == NULL) {
-        lookup->waiting = true;
-        lookup->waiter.context = lookup;
-        return oauth_wait(&cloud->oauth, &lookup->waiter, on_token);
-    }
-    lookup->waiting = false;
-    lookup->call.context = lookup;
-    target.bearer = lookup->token->line.pages;
-    return exchange_ask(&lookup->call, &target, EXCHANGE_LIST, slice_of(lookup->serial), on_list);
-}
-
-static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *token)
-{
-    struct cloud_lookup *lookup = waiter->context;
-
-    lookup->waiting = false;
-    if (token->result != OAUTH_GRANTED) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), token->reason);
-        return;
-    }
-    struct status status = list_devices(lookup);
-    if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
-    }
+    done(argument, check, reason);
 }
 
 static void on_page(struct visibility_call *call, const struct visibility_answer *page);
@@ -124,58 +65,23 @@ static void on_page(struct visibility_call *call, const struct visibility_answer
     }
     bool found = lookup->search.found[0] != '\0';
     if (found || lookup->search.ended) {
-        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, slice_of(""), OK);
+        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, OK);
         return;
     }
     if (!failed(status)) {
         status = list_instances(lookup);
     }
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
     }
-}
-
-static bool looks_for_devices(const struct cloud *cloud)
-{
-    struct arena arena = {0};
-    struct registration_view registration;
-
-    bool relay = !failed(store_registration(cloud->context.store, &arena, &registration)) &&
-                 registration_method(registration.through)->is_module;
-    arena_release(&arena);
-    return !relay && cloud_speaks_exchange(cloud);
-}
-
-/* The credentials' own region: their token is good nowhere else. */
-static struct status choose_region(struct cloud *cloud, enum region *out)
-{
-    struct arena arena = {0};
-    struct credential_view credential;
-
-    struct status status =
-        store_credential(cloud->context.store, &arena, (struct slice){0}, &credential);
-    if (!failed(status)) {
-        status = region_parse(credential.region, out);
-    }
-    arena_release(&arena);
-    if (status.code == STATUS_NOT_FOUND) {
-        return fail_as(STATUS_UNREACHABLE, CODED_CLOUD_NO_CLIENT());
-    }
-    return status;
 }
 
 static void begin(struct cloud_lookup *lookup)
 {
-    struct status status = lookup->cloud->leading
-                               ? choose_region(lookup->cloud, &lookup->region)
-                               : fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER());
-
     lookup->begun = true;
-    if (!failed(status)) {
-        status = looks_for_devices(lookup->cloud) ? list_devices(lookup) : list_instances(lookup);
-    }
+    const struct status status = list_instances(lookup);
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
     }
 }
 
@@ -195,12 +101,8 @@ void cloud_end_lookups(struct cloud *cloud, struct status reason)
         if (!lookup->taken) {
             continue;
         }
-        if (lookup->waiting) {
-            oauth_leave(&cloud->oauth, &lookup->waiter);
-        }
-        exchange_cancel(&lookup->call);
         visibility_cancel(&lookup->page);
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), reason);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, reason);
     }
 }
 
@@ -211,8 +113,7 @@ static void answer_deferred(const struct cloud_deferred *deferred)
     if (deferred->verified != NULL) {
         deferred->verified(deferred->argument, deferred->status);
     } else {
-        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, slice_of(""),
-                            deferred->status);
+        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, deferred->status);
     }
 }
 

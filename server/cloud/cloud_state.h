@@ -15,7 +15,6 @@
 #include "cloud_pivot.h"
 #include "cloud_reports.h"
 #include "ctia.h"
-#include "exchange.h"
 #include "exporter.h"
 #include "https/oauth.h"
 #include "instance.h"
@@ -50,15 +49,10 @@ enum cloud_timer {
 
 struct cloud_lookup {
     bool taken;
-    bool waiting; /* For a token; otherwise the call is under way, or it is due to be begun. */
     bool begun;
     char serial[STORE_SERIAL_SIZE_MAX + 1];
-    enum region region;
-    struct exchange_call call;
-    struct visibility_call page; /* In place of it, where relays are looked for. */
+    struct visibility_call page;
     struct instance_search search;
-    struct oauth_waiter waiter;
-    struct oauth_token *token;
     struct cloud *cloud;
     cloud_lookup_done done;
     void *argument;
@@ -170,8 +164,6 @@ struct cloud {
     struct ctia_call imports[EXPORTER_WINDOW];
     struct cloud_reports reports;
     struct registrar registrar;
-    struct exchange_call exchange;
-    struct secret device_key; /* Of a registration that is being asked for: to check the answer. */
     struct connector connector;
     bool connector_due; /* The registrar asks this machine's own. */
     struct relay relay;
@@ -209,17 +201,10 @@ void cloud_propose_pause(struct cloud *cloud, uint64_t until_ms, struct status r
  * the state. */
 MUST_USE struct status cloud_open_to_us(struct cloud *cloud);
 
-/* The device contract is muster's own: it exists only where the configuration names a URL for it, never at
- * the vendor's hosts. */
-bool cloud_speaks_exchange(const struct cloud *cloud);
-
 const struct endpoints *cloud_endpoints(const struct cloud *cloud, enum region region);
 
 /* Where calls of CTIA go: to the region of the shared credentials. */
 MUST_USE struct status cloud_aim_ctia(struct cloud *cloud, struct authorised_target *out);
-
-/* The numeric host of "host:port" or "[v6]:port"; empty for a name. */
-struct slice cloud_address_of(struct slice peer_address);
 
 /* On the leader: call the registered machine's connector. */
 MUST_USE struct status cloud_call_connector(struct cloud *cloud,

@@ -9,9 +9,8 @@
  *
  * What the next call is depends on the store alone:
  *
- *     REGISTERING, no id yet        register (the same token and CSR each time)
- *     REGISTERING, an id            poll
- *     REGISTERED                    heartbeat; or renew, if a request for a certificate is there
+ *     REGISTERING                   register
+ *     REGISTERED                    heartbeat
  *     DEREGISTERING                 delete until the cloud says that it is gone
  *     anything else                 none
  *
@@ -23,6 +22,7 @@
 #include <string.h>
 
 #include "base/back_off.h"
+#include "base/fault.h"
 #include "base/state_machine.h"
 #include "catalogue/cloud_calls.h"
 #include "https/reason.h"
@@ -77,15 +77,12 @@ static void propose(struct registrar *registrar, const struct command *command)
 /* A note that says what the store knows already is not worth an entry of the log; but whoever waits
  * for a registration to begin or to end is told of each attempt (`again`), which become rare soon. */
 static void note(struct registrar *registrar, const struct registration_view *view,
-                 struct slice registration_id, const struct exchange_answer *said,
-                 uint64_t delay_ms, bool again)
+                 const struct exchange_answer *said, uint64_t delay_ms, bool again)
 {
     struct slice error = {said->reason.message, strcspn(said->reason.message, "\n")};
     struct slice code = slice_of(said->code);
-    bool new_id = registration_id.size > 0 && !slice_equal(view->registration_id, registration_id);
 
-    if (!again && !new_id && slice_equal(view->error, error) &&
-        slice_equal(view->error_code, code)) {
+    if (!again && slice_equal(view->error, error) && slice_equal(view->error_code, code)) {
         become(registrar, REGISTRAR_IDLE);
         return;
     }
@@ -96,7 +93,6 @@ static void note(struct registrar *registrar, const struct registration_view *vi
     struct command command = {
         .type = COMMAND_REGISTRATION_NOTE,
         .body.registration_note = {.epoch = view->epoch,
-                                   .registration_id = registration_id,
                                    .attempt = view->attempt + 1,
                                    .error = shown.text,
                                    .error_coded = shown,
@@ -114,9 +110,6 @@ static void complete(struct registrar *registrar, const struct registration_view
         .type = COMMAND_REGISTRATION_COMPLETE,
         .body.registration_complete = {.epoch = view->epoch,
                                        .device_id = answer->device_id,
-                                       .tenant = answer->tenant,
-                                       .certificate = answer->certificate,
-                                       .not_after_ms = answer->not_after_ms,
                                        .unconfirmed = answer->unconfirmed},
     };
     wait_for(registrar, 0);
@@ -145,8 +138,7 @@ static void complete_deregistration(struct registrar *registrar,
 {
     struct command command = {
         .type = COMMAND_DEREGISTRATION_COMPLETE,
-        .body.deregistration_complete = {.epoch = view->epoch,
-                                         .forgotten = !registrar->deletion_begun},
+        .body.deregistration_complete = {.epoch = view->epoch, .forgotten = true},
     };
     wait_for(registrar, 0);
     propose(registrar, &command);
@@ -154,24 +146,7 @@ static void complete_deregistration(struct registrar *registrar,
 
 /* ---- Answers ---- */
 
-static void on_in_progress(struct registrar *registrar, const struct registration_view *view,
-                           struct slice registration_id)
-{
-    uint64_t now_ms = registrar->ops->now_ms(registrar->context);
-    bool stuck = now_ms > view->since_ms && now_ms - view->since_ms > REGISTRAR_STUCK_MS;
-    uint64_t delay_ms = stuck ? REGISTRAR_POLL_SLOW_MS : REGISTRAR_POLL_MS;
-    struct exchange_answer said = {0};
-
-    if (stuck) {
-        said.reason = reason_of(CODED_REGISTRATION_SLOW());
-    }
-    registrar->failures = 0;
-    registrar->asked_anew = false;
-    wait_for(registrar, delay_ms);
-    note(registrar, view, registration_id, &said, delay_ms, false);
-}
-
-/* The cloud does not take the device; only a heartbeat that it takes ends that. */
+/* The cloud refuses the registration. Only a heartbeat that succeeds ends that. */
 static bool is_held(const struct registration_view *view)
 {
     return view->state == REGISTRATION_REGISTERED && view->error_code.size > 0;
@@ -189,28 +164,20 @@ static void on_failed(struct registrar *registrar, const struct registration_vie
         return;
     }
     said.code[0] = '\0';
-    note(registrar, view, (struct slice){0}, &said, delay_ms,
-         view->state != REGISTRATION_REGISTERED);
+    note(registrar, view, &said, delay_ms, view->state != REGISTRATION_REGISTERED);
 }
 
 static void on_registration(struct registrar *registrar, const struct registration_view *view,
                             const struct exchange_answer *answer)
 {
-    switch (answer->result) {
-    case EXCHANGE_IN_PROGRESS: on_in_progress(registrar, view, answer->registration_id); break;
-    case EXCHANGE_REGISTERED: complete(registrar, view, answer); break;
-    case EXCHANGE_REFUSED: give_up(registrar, view, answer->code, answer->reason); break;
-    case EXCHANGE_GONE:
-        /* An id that the cloud does not know: the token and the CSR still say which one is meant. */
-        registrar->asked_anew = true;
+    if (answer->result == EXCHANGE_REGISTERED) {
+        complete(registrar, view, answer);
+    } else if (answer->result == EXCHANGE_REFUSED) {
+        give_up(registrar, view, answer->code, answer->reason);
+    } else {
         on_failed(registrar, view, answer);
-        break;
-    case EXCHANGE_DONE:
-    case EXCHANGE_FAILED: on_failed(registrar, view, answer); break;
     }
 }
-
-/* ---- Registered ---- */
 
 static void on_heartbeat(struct registrar *registrar, const struct registration_view *view,
                          const struct exchange_answer *answer)
@@ -224,136 +191,52 @@ static void on_heartbeat(struct registrar *registrar, const struct registration_
     }
     if (answer->result == EXCHANGE_DONE) {
         said = (struct exchange_answer){0};
-        said.reason = registrar->renewal_error;
     } else if (delay_ms > REGISTRAR_HELD_MS) {
         delay_ms = REGISTRAR_HELD_MS;
     }
     registrar->failures = 0;
-    registrar->heartbeat_next = false;
     wait_for(registrar, delay_ms);
-    note(registrar, view, (struct slice){0}, &said, delay_ms, false);
-}
-
-static void on_renewal(struct registrar *registrar, const struct registration_view *view,
-                       const struct exchange_answer *answer)
-{
-    bool ours = slice_equal(answer->device_id, view->device_id);
-
-    registrar->heartbeat_next = true; /* With the new certificate; or to hear what is wrong. */
-    if (answer->result == EXCHANGE_REGISTERED && ours) {
-        registrar->renewal_error = OK;
-        complete(registrar, view, answer);
-        return;
-    }
-    const struct status cause = answer->result == EXCHANGE_REGISTERED
-                                    ? reason_of(CODED_DEVICE_CERTIFICATE_FOREIGN())
-                                    : answer->reason;
-    registrar->renewal_error = reason_of(CODED_DEVICE_NOT_RENEWED(&cause));
-    struct exchange_answer said = {.retry_after_s = answer->retry_after_s};
-    said.reason = registrar->renewal_error;
-    on_failed(registrar, view, &said);
-}
-
-static bool is_renewal_due(const struct registrar *registrar, const struct registration_view *view)
-{
-    uint64_t issued_ms = view->renewed_ms != 0 ? view->renewed_ms : view->since_ms;
-    uint64_t life_ms = view->not_after_ms > issued_ms ? view->not_after_ms - issued_ms : 0;
-
-    return view->state == REGISTRATION_REGISTERED && view->not_after_ms != 0 &&
-           view->renewal_csr.size == 0 && !is_held(view) && !registrar->heartbeat_next &&
-           registrar->ops->now_ms(registrar->context) >= issued_ms + life_ms / 3 * 2;
-}
-
-/* ---- Deregistering ---- */
-
-static void on_pending(struct registrar *registrar, const struct registration_view *view,
-                       const struct exchange_answer *answer)
-{
-    struct exchange_answer said = *answer;
-
-    said.reason = reason_of(CODED_REGISTRATION_END_PENDING(&answer->reason));
-    on_failed(registrar, view, &said);
+    note(registrar, view, &said, delay_ms, false);
 }
 
 static void on_deletion(struct registrar *registrar, const struct registration_view *view,
                         const struct exchange_answer *answer)
 {
-    switch (answer->result) {
-    case EXCHANGE_GONE: complete_deregistration(registrar, view); break;
-    case EXCHANGE_DONE:
-        registrar->deletion_begun = true;
-        registrar->failures = 0;
-        wait_for(registrar, REGISTRAR_POLL_MS);
-        become(registrar, REGISTRAR_IDLE);
-        break;
-    case EXCHANGE_REFUSED:
-        registrar->certificate_dead =
-            strncmp(answer->code, "certificate_", strlen("certificate_")) == 0;
-        on_pending(registrar, view, answer);
-        break;
-    case EXCHANGE_IN_PROGRESS:
-    case EXCHANGE_REGISTERED:
-    case EXCHANGE_FAILED: on_pending(registrar, view, answer); break;
-    }
-}
-
-/* The certificate is dead, so the device cannot delete itself: a person must, and we see it when
- * the cloud's list does not have the serial any more. */
-static void on_list(struct registrar *registrar, const struct registration_view *view,
-                    const struct exchange_answer *answer)
-{
-    struct exchange_answer listed = *answer;
-
-    if (answer->result == EXCHANGE_DONE && !answer->listed) {
+    if (answer->result == EXCHANGE_GONE) {
         complete_deregistration(registrar, view);
         return;
     }
-    if (answer->result == EXCHANGE_DONE) {
-        listed.reason = reason_of(CODED_DEVICE_CERTIFICATE_DEAD());
-    }
-    on_pending(registrar, view, &listed);
+    struct exchange_answer said = *answer;
+    said.reason = reason_of(CODED_REGISTRATION_END_PENDING(&answer->reason));
+    on_failed(registrar, view, &said);
 }
 
 static void on_answer(struct registrar *registrar, const struct registration_view *view,
                       const struct exchange_answer *answer)
 {
-    if (!registration_method(view->through)->has_device_key &&
-        answer->result == EXCHANGE_IN_PROGRESS) {
+    if (answer->result == EXCHANGE_IN_PROGRESS) {
         /* The connector program is at it: no news, and no end of a trouble that is shown. */
         wait_for(registrar, REGISTRAR_POLL_MS);
         become(registrar, REGISTRAR_IDLE);
         return;
     }
     switch (registrar->calling) {
-    case EXCHANGE_REGISTER:
-    case EXCHANGE_POLL: on_registration(registrar, view, answer); break;
+    case EXCHANGE_REGISTER: on_registration(registrar, view, answer); break;
     case EXCHANGE_HEARTBEAT: on_heartbeat(registrar, view, answer); break;
-    case EXCHANGE_RENEW: on_renewal(registrar, view, answer); break;
     case EXCHANGE_DELETE: on_deletion(registrar, view, answer); break;
-    case EXCHANGE_LIST: on_list(registrar, view, answer); break;
     }
 }
 
 /* ---- What to do next ---- */
 
-static bool next_call(const struct registrar *registrar, const struct registration_view *view,
-                      enum exchange_kind *out)
+static bool next_call(const struct registration_view *view, enum exchange_kind *out)
 {
-    if (view->state == REGISTRATION_REGISTERING) {
-        bool known = view->registration_id.size > 0 && !registrar->asked_anew;
-        *out = known ? EXCHANGE_POLL : EXCHANGE_REGISTER;
-        return true;
+    switch (view->state) {
+    case REGISTRATION_REGISTERING: *out = EXCHANGE_REGISTER; return true;
+    case REGISTRATION_REGISTERED: *out = EXCHANGE_HEARTBEAT; return true;
+    case REGISTRATION_DEREGISTERING: *out = EXCHANGE_DELETE; return true;
+    default: return false;
     }
-    if (view->state == REGISTRATION_REGISTERED) {
-        bool renew = view->renewal_csr.size > 0 && !registrar->heartbeat_next;
-        *out = renew ? EXCHANGE_RENEW : EXCHANGE_HEARTBEAT;
-        return true;
-    }
-    if (view->state == REGISTRATION_DEREGISTERING) {
-        *out = registrar->certificate_dead ? EXCHANGE_LIST : EXCHANGE_DELETE;
-        return true;
-    }
-    return false;
 }
 
 static void follow_intent(struct registrar *registrar, const struct registration_view *view)
@@ -372,11 +255,6 @@ static void follow_intent(struct registrar *registrar, const struct registration
     registrar->node_id = view->node_id;
     registrar->due_ms = 0;
     registrar->failures = 0;
-    registrar->asked_anew = false;
-    registrar->deletion_begun = false;
-    registrar->certificate_dead = false;
-    registrar->heartbeat_next = false;
-    registrar->renewal_error = OK;
     if (may_be_unlisted) {
         wait_for(registrar, REGISTRAR_LISTED_AFTER_S * UINT64_C(1000));
     }
@@ -387,7 +265,7 @@ static void call(struct registrar *registrar, enum exchange_kind kind,
 {
     registrar->calling = kind;
     become(registrar, REGISTRAR_CALLING);
-    struct status status = registrar->ops->call(registrar->context, kind, view);
+    struct status status = registrar->ops->call(registrar->context, view);
 
     if (!failed(status)) {
         return;
@@ -397,16 +275,6 @@ static void call(struct registrar *registrar, enum exchange_kind kind,
     on_failed(registrar, view, &said);
 }
 
-static void begin_renewal(struct registrar *registrar, const struct registration_view *view)
-{
-    become(registrar, REGISTRAR_PROPOSING);
-    if (failed(registrar->ops->begin_renewal(registrar->context, view))) {
-        become(registrar, REGISTRAR_IDLE);
-        registrar->heartbeat_next = true;
-        wait_for(registrar, PROPOSE_DELAY_MS);
-    }
-}
-
 static void act(struct registrar *registrar, const struct registration_view *view)
 {
     uint64_t now_ms = registrar->ops->monotonic_ms(registrar->context);
@@ -414,12 +282,10 @@ static void act(struct registrar *registrar, const struct registration_view *vie
 
     follow_intent(registrar, view);
     registrar->ops->stop_timer(registrar->context);
-    if (!next_call(registrar, view, &kind)) {
+    if (!next_call(view, &kind)) {
         return;
     }
-    if (now_ms >= registrar->due_ms && is_renewal_due(registrar, view)) {
-        begin_renewal(registrar, view);
-    } else if (now_ms >= registrar->due_ms) {
+    if (now_ms >= registrar->due_ms) {
         call(registrar, kind, view);
     }
     if (registrar->state == REGISTRAR_IDLE && registrar->due_ms > now_ms) {
@@ -498,6 +364,7 @@ void registrar_on_answer(struct registrar *registrar, const struct exchange_answ
     struct registration_view view;
 
     assert(registrar->state == REGISTRAR_CALLING);
+    fault_step(FAULT_REGISTRAR_ANSWERED);
     struct status status = registrar->ops->view(registrar->context, &arena, &view);
     if (failed(status) || view.epoch != registrar->epoch || view.state != registrar->intent) {
         /* The intent is another one by now: what was asked for the old one counts no more. */

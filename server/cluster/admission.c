@@ -242,21 +242,6 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
     return OK;
 }
 
-enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,
-                                    struct slice device_id)
-{
-    struct arena arena = {0};
-    struct registration_view registration;
-    if (answer != CLOUD_CHECK_REGISTERED) {
-        return answer;
-    }
-    struct status status = store_registration(store, &arena, &registration);
-    bool ours = !failed(status) && registration.state == REGISTRATION_REGISTERED &&
-                registration.device_id.size > 0 && slice_equal(registration.device_id, device_id);
-    arena_release(&arena);
-    return ours ? CLOUD_CHECK_UNREGISTERED : answer;
-}
-
 static struct coded_words word(struct arena *arena, const struct coded_draft *draft)
 {
     const struct coded coded = coded_make(arena, draft);

@@ -11,7 +11,7 @@
  *   admission_of_room()     joiner_store_limit, joiner_disk, leader_disk
  *   admission_of_appliance()  seen_registered, appliance_unseen; after a look (server/appliance/survey.h).
  *                           These two are audited (struct join_refuse), and spare the cluster's registered appliance.
- *   admission_of_cloud()    cloud_lists_serial
+ *   cloud_lookup()          cloud_lists_serial
  * On every member, in store/apply/apply_member.c:
  *   apply_member_admit()    the reasons that lie in the state again, because it may have changed. This answer is final.
  *
@@ -114,12 +114,6 @@ struct admission_look {
 MUST_USE struct status admission_of_appliance(struct store *store, const struct rpc_admit *admit,
                                               struct arena *arena, struct admission *admission,
                                               struct admission_look *out);
-
-/* What the cloud's answer about the joiner's serial (cloud_lookup()) means: a device that is the
- * cluster's own does not count, for the joiner was its machine once, and the registration went over
- * to another member. */
-enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,
-                                    struct slice device_id);
 
 /* As a list of struct rpc_problem, in the arena. */
 void admission_problems(const struct admission *admission, struct arena *arena,

@@ -385,12 +385,11 @@ static void refuse_join(struct call *call, const struct admit_state *state)
     }
 }
 
-static void on_looked_up(void *argument, enum cloud_check answer, struct slice device_id,
-                         struct status reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
 {
     struct call *call = argument;
     struct admit_state *state = call->state;
-    state->cloud = admission_of_cloud(call->daemon->store, answer, device_id);
+    state->cloud = answer;
     fault_step(FAULT_ADMIT_LOOKED_UP);
     if (call->answered) {
         call_release(call);

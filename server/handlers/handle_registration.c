@@ -117,22 +117,16 @@ static struct status check_method(struct slice through, enum region region, stru
                           : fail_as(STATUS_INVALID, CODED_REGISTRATION_URL_UNUSED());
 }
 
-/* The test protocol is the default only where a URL was set for it. */
-static struct slice way_of(const struct call *call, const struct rpc_enable *params)
-{
-    return params->through.size > 0 || call->daemon->config.sse_url[0] != '\0'
-               ? params->through
-               : slice_of(registration_methods[THROUGH_APPLIANCE].name);
-}
-
 struct status handle_registration_enable(struct call *call, const struct rpc_enable *in)
 {
     struct member machine;
     enum region region;
+    const struct slice through =
+        in->through.size > 0 ? in->through : slice_of(registration_methods[THROUGH_APPLIANCE].name);
     struct slice url = in->url;
     struct status status = region_parse(in->region, &region);
     if (!failed(status)) {
-        status = check_method(in->through, region, &url);
+        status = check_method(through, region, &url);
     }
     if (failed(status)) {
         return status;
@@ -144,15 +138,13 @@ struct status handle_registration_enable(struct call *call, const struct rpc_ena
     if (failed(status)) {
         return status;
     }
-    const struct registration_choose chosen = {
-        .region = slice_of(region_name(region)), .through = way_of(call, in), .url = url};
-    struct command command = {.type = COMMAND_REGISTRATION_CHOOSE,
-                              .body.registration_choose = chosen};
-    if (chosen.through.size == 0) {
-        command = (struct command){.type = COMMAND_REGISTRATION_ENABLE,
-                                   .body.registration_enable = {.region = chosen.region}};
-    }
-    return call_change(call, &command, "enabled; %s", registration_ops(chosen.through)->next_step);
+    struct command command = {
+        .type = COMMAND_REGISTRATION_CHOOSE,
+        .body.registration_choose = {.region = slice_of(region_name(region)),
+                                     .through = through,
+                                     .url = url},
+    };
+    return call_change(call, &command, "enabled; %s", registration_ops(through)->next_step);
 }
 
 static struct status on_disabled(struct call *call)

@@ -101,8 +101,7 @@ static void close_parts(struct checkup *checkup)
 /* A node that was pointed at another cloud has no business with the vendor's SSE host. */
 static bool skips_sse(const struct config *config)
 {
-    return config->visibility_url[0] != '\0' && config->ctia_url[0] != '\0' &&
-           config->sse_url[0] == '\0';
+    return config->visibility_url[0] != '\0' && config->ctia_url[0] != '\0';
 }
 
 static void report_inbound(struct store *store, struct findings *findings)
@@ -231,7 +230,7 @@ static const char *replacement(const struct config *config, enum host_family fam
     switch (family) {
     case FAMILY_VISIBILITY: return config->visibility_url;
     case FAMILY_PRIVATE_INTEL: return config->ctia_url;
-    case FAMILY_EXCHANGE: return config->sse_url;
+    case FAMILY_EXCHANGE:
     case FAMILY_COUNT: break;
     }
     return "";

@@ -68,25 +68,12 @@ static void look_at_certificate(struct findings *findings, const char *subject, 
 
 static void look_at_certificates(struct findings *findings, struct daemon *daemon)
 {
-    struct registration_view registration;
     struct tenant_view tenant;
     look_at_certificate(findings, "node certificate", buffer_slice(&daemon->identity.certificate),
                         "The leader should renew it two thirds of the way through its lifetime: "
                         "check the leader's log and clock.");
     look_at_certificate(findings, "cluster CA", buffer_slice(&daemon->identity.ca_certificate),
                         "Plan a new cluster: all certificates expire with this one.");
-    if (daemon->store != NULL &&
-        !failed(store_registration(daemon->store, findings->arena, &registration)) &&
-        registration.state == REGISTRATION_REGISTERED && registration.not_after_ms != 0) {
-        const struct certificate_seen seen = {
-            .subject = "device certificate",
-            .status = OK,
-            .not_after_ms = registration.not_after_ms,
-            .remedy = "It should be renewed automatically: `muster registration status` shows why "
-                      "it has not been.",
-        };
-        checks_certificate(findings, &seen, clock_now_ms());
-    }
     if (daemon->store != NULL && !failed(store_tenant(daemon->store, findings->arena, &tenant)) &&
         tenant.is_connected) {
         look_at_certificate(findings, "Microsoft 365", tenant.key.certificate,

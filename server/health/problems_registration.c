@@ -5,20 +5,9 @@
  */
 #include "base/text.h"
 #include "catalogue/registration.h"
-#include "cloud/exchange_error.h"
 #include "problem_list.h"
 #include "registration/registrants.h"
 #include "registration/registration_ops.h"
-
-/* As version 0.1.0 leaves it. */
-static void look_at_way(const struct daemon *daemon, struct problem_list *list,
-                        const struct rpc_registration *view)
-{
-    if (registration_method(view->through)->has_device_key && view->serial.size > 0 &&
-        daemon->config.sse_url[0] == '\0') {
-        add(list, CODE_PROBLEM_SIMULATED_REGISTRATION, NULL);
-    }
-}
 
 static const char *relay_remedy(const struct rpc_registration *view)
 {
@@ -52,16 +41,9 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
     } else if (slice_is(view->state, "failed")) {
         add(list, CODE_PROBLEM_REGISTRATION_FAILED,
             VALUES(.cause = coded_field_join(view->error, view->error_coded),
-                   .advice = exchange_error_ends_token(view->error_code) ? CODE_PHRASE_NEW_TOKEN
-                                                                         : CODE_PHRASE_SAME_TOKEN,
-                   .error_code = view->error_code));
-        severe(list);
-    } else if (slice_is(view->state, "registered") && view->error_code.size > 0) {
-        add(list, CODE_PROBLEM_DEVICE_REFUSED,
-            VALUES(.cause = coded_field_join(view->error, view->error_coded),
-                   .advice = slice_equal(view->error_code, slice_of("device_suspended"))
-                                 ? CODE_PHRASE_RESUME_DEVICE
-                                 : CODE_PHRASE_FORGET_DEVICE,
+                   .advice = slice_is(view->error_code, "connector_context")
+                                 ? CODE_PHRASE_SAME_TOKEN
+                                 : CODE_PHRASE_NEW_TOKEN,
                    .error_code = view->error_code));
         severe(list);
     } else if (view->error.size > 0) {
@@ -167,8 +149,13 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
     if (daemon->store == NULL) {
         return;
     }
-    topic(list, "way");
-    look_at_way(daemon, list, view);
+    if (registration_method(view->through)->has_device_key && view->serial.size > 0) {
+        /* Whatever else the registration says, the only remedy is to forget it. */
+        topic(list, "way");
+        add(list, CODE_PROBLEM_SIMULATED_REGISTRATION, NULL);
+        look_at_doubts(list, view);
+        return;
+    }
     look_at_machine(daemon, list, view);
     look_at_appliance(daemon, list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);

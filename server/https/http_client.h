@@ -80,9 +80,7 @@ struct http_call {
     bool once;                             /* Sent at most once, whatever happens. */
     bool changes_nothing;                  /* Although it is no GET: it needs no write gate. */
     struct slice ca_pem;                   /* Instead of the system's CAs; empty: those. */
-    struct slice certificate_pem;          /* Our own, with key_pem; empty: none. */
-    struct slice key_pem;
-    void *context; /* The caller's own. */
+    void *context;                         /* The caller's own. */
 
     /* Private to http_client. */
     http_done done;

@@ -142,8 +142,6 @@ static void set_call(struct setup *setup, struct http_call *call)
     if (call->ca_pem.size > 0) {
         set_pointer(setup, CURLOPT_CAPATH, NULL); /* The blob replaces the system's file only. */
     }
-    set_blob(setup, CURLOPT_SSLCERT_BLOB, call->certificate_pem);
-    set_blob(setup, CURLOPT_SSLKEY_BLOB, call->key_pem);
     set_pointer(setup, CURLOPT_PRIVATE, call);
     set_pointer(setup, CURLOPT_WRITEDATA, call);
     set_pointer(setup, CURLOPT_ERRORBUFFER, call->error);

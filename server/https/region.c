@@ -91,7 +91,7 @@ static const char *replaced_url(enum host_family family, const struct endpoints 
     switch (family) {
     case FAMILY_VISIBILITY: return endpoints->visibility_url;
     case FAMILY_PRIVATE_INTEL: return endpoints->ctia_url;
-    case FAMILY_EXCHANGE: return endpoints->sse_url;
+    case FAMILY_EXCHANGE:
     case FAMILY_COUNT: break;
     }
     return NULL;

@@ -36,7 +36,6 @@ enum host_family {
 struct endpoints {
     const char *visibility_url; /* "https://host[:port]", without a path. */
     const char *ctia_url;
-    const char *sse_url;
     struct slice ca_pem; /* In place of the system's CAs, for this region's hosts. */
 };
 

@@ -119,7 +119,6 @@ static struct status open_cloud(struct daemon *daemon)
         context.endpoints[region] = (struct endpoints){
             .visibility_url = set_or_null(config->visibility_url),
             .ctia_url = set_or_null(config->ctia_url),
-            .sse_url = set_or_null(config->sse_url),
             .ca_pem = buffer_slice(&ca),
         };
     }

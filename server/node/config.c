@@ -80,9 +80,6 @@ const struct config_row config_rows[] = {
     TEXT(page_url, CONFIG_URL, "",
          "URL at which users open the web interface, such as https://muster.example.com:8443. If "
          "set, sightings and the relay link back to it. Set it on all members."),
-    TEXT(sse_url, CONFIG_URL, "",
-         "Deprecated. Enables muster's own test protocol for registering, which only its "
-         "simulated cloud answers. Registering this way also allows the export."),
     TEXT(cloud_ca_file, CONFIG_PATH, "",
          "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system. "
          "The mailbox's token service is trusted with them, too."),
@@ -107,8 +104,7 @@ const struct config_row config_rows[] = {
          "Local interface of the vendor's connector program, asked only when the cluster registers "
          "through it: http://127.0.0.1:port or http://[::1]:port."),
     NUMBER(device_heartbeat_s, "300", 1, 3600, "s",
-           "Interval at which the leader checks the registered device with Cisco XDR, and its "
-           "certificate."),
+           "Interval at which the leader checks a relay's module or the connector program."),
     NUMBER(appliance_look_s, "600", 1, 600, "s",
            "Interval at which the leader checks whether the appliances that it logs in to are "
            "registered."),
@@ -359,7 +355,7 @@ static void PRINTF_LIKE(2, 0) note_parse_error(cfg_t *cfg, const char *format, v
 {
     char what[160];
     (void)vsnprintf(what, sizeof what, format, arguments);
-    (void)snprintf(parse_error, sizeof parse_error, "%s: line %d: %s",
+    (void)snprintf(parse_error, sizeof parse_error, "%s: line %d: %s; correct or remove that line",
                    cfg->filename == NULL ? "configuration" : cfg->filename, cfg->line, what);
 }
 

@@ -40,7 +40,6 @@ struct config {
     char portal_url[CONFIG_TEXT_SIZE];
     char page_url[CONFIG_TEXT_SIZE];
     char ctia_url[CONFIG_TEXT_SIZE];
-    char sse_url[CONFIG_TEXT_SIZE];
     char cloud_ca_file[CONFIG_TEXT_SIZE];
     char cloud_proxy[CONFIG_TEXT_SIZE];
     char cloud_proxy_login_file[CONFIG_TEXT_SIZE];

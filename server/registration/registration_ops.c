@@ -10,7 +10,6 @@
 #include "appliance/survey.h"
 #include "catalogue/cloud.h"
 #include "catalogue/refusals.h"
-#include "cloud/device_secrets.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
@@ -106,34 +105,24 @@ static struct status end_appliance(struct call *call, struct registration_reques
 
 static struct status propose_begin(struct call *call, struct registration_request *request)
 {
-    const bool has_key = registration_method(request->before.through)->has_device_key;
-    const struct device_sealer sealer = {.keys = &call->daemon->identity.keys,
-                                         .registration_epoch = request->before.epoch + 1};
-    struct device_secrets secrets = {0};
+    const uint64_t epoch = request->before.epoch + 1;
     struct buffer token = {0};
-    struct status status =
-        has_key ? device_secrets_make(&sealer, request->machine.name, &secrets) : OK;
-    if (!failed(status) && request->params.token.size > 0) {
-        status = device_seal(&sealer, "registration_token", request->params.token, &token);
-    }
+    const struct status status =
+        call_seal(call, seal_purpose_of(slice_of("registration_token"), epoch),
+                  request->params.token, &token);
     request->command = (struct command){
         .type = COMMAND_REGISTRATION_BEGIN,
         .body.registration_begin = {.mode = slice_of("machine"),
                                     .node_id = request->machine.node_id,
                                     .serial = request->machine.serial,
                                     .sealed_token = arena_copy(&call->arena, buffer_slice(&token)),
-                                    .sealed_key = buffer_slice(&secrets.sealed_key),
-                                    .csr = buffer_slice(&secrets.csr),
-                                    .epoch = sealer.registration_epoch,
-                                    .key_epoch = sealer.keys->epoch},
+                                    .epoch = epoch,
+                                    .key_epoch = call->daemon->identity.keys.epoch},
     };
-    if (!failed(status) && has_key) {
-        status = call_propose(call, &request->command, request->reply);
-    } else if (!failed(status)) {
+    buffer_release(&token);
+    if (!failed(status)) {
         survey_before(call, slice_of(""), on_surveyed);
     }
-    device_secrets_release(&secrets);
-    buffer_release(&token);
     return status;
 }
 
@@ -180,18 +169,20 @@ static struct status end_relay(struct call *call, struct registration_request *r
     return propose_end(call, request, cloud_may_relay(call->daemon->cloud, &request->before));
 }
 
-/* No real host speaks the test protocol, so it needs `sse_url`. */
+/* ---- The test protocol, whose registrations can only be forgotten ---- */
+
 static struct status begin_test(struct call *call, struct registration_request *request)
 {
-    return call->daemon->config.sse_url[0] == '\0' ? fail_as(STATUS_REFUSED, CODED_METHOD_MISSING())
-                                                   : propose_begin(call, request);
+    (void)call;
+    (void)request;
+    return fail_as(STATUS_REFUSED, CODED_METHOD_MISSING());
 }
 
 static struct status end_test(struct call *call, struct registration_request *request)
 {
-    return call->daemon->config.sse_url[0] == '\0'
-               ? fail_as(STATUS_REFUSED, CODED_REGISTRATION_WITHOUT_CLOUD())
-               : propose_end(call, request, OK);
+    (void)call;
+    (void)request;
+    return fail_as(STATUS_REFUSED, CODED_REGISTRATION_WITHOUT_CLOUD());
 }
 
 #define REJOIN "Let it join again: `muster cluster join`. " REGISTRATION_IF_LOST
@@ -212,11 +203,7 @@ static const struct registration_ops rows[] = {
          "Select an API client of the module's organisation, with the scope Integration: `muster "
          "credentials select NAME`. Or delete the module in the Cisco XDR portal, and run `muster "
          "registration deregister --forget`."},
-    [THROUGH_TEST_PROTOCOL] =
-        {begin_test, end_test,
-         "`muster registration register` takes the token from the portal. Registering this way "
-         "also enables the export, unless you run `muster export disable`",
-         REJOIN},
+    [THROUGH_TEST_PROTOCOL] = {begin_test, end_test, "", ""},
 };
 _Static_assert(sizeof rows / sizeof rows[0] == REGISTRATION_METHOD_COUNT, "each method has a row");
 

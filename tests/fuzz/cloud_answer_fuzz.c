@@ -1,5 +1,5 @@
 /*
- * Fuzzing what the cloud answers: the token endpoint, the device service, the import, casebooks, the pivot menu,
+ * Fuzzing what the cloud answers: the token endpoint, the import, casebooks, the pivot menu,
  * module instances, the connector program and the checks of `muster doctor`, with JSON of the keys that are looked for, or with
  * anything; and the header lines that
  * say when to come back.
@@ -12,13 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/secret.h"
-#include "base/x509.h"
 #include "casebook_json.h"
 #include "connector.h"
 #include "ctia.h"
-#include "exchange.h"
-#include "exchange_error.h"
 #include "fuzz_json.h"
 #include "instance.h"
 #include "json_read.h"
@@ -27,24 +23,7 @@
 #include "scopes.h"
 #include "store/command.h"
 
-#define KIND_COUNT 7U
-
-static const struct slice *certificate(void)
-{
-    static struct buffer pem;
-    static struct slice text;
-    struct secret key = {0};
-    const struct x509_subject subject = {.common_name = slice_of("device"),
-                                         .serial = slice_of("A"),
-                                         .not_after_ms = UINT64_C(1900000000000)};
-    if (text.size == 0) {
-        fuzz_ok(x509_make_key(&key));
-        fuzz_ok(x509_make_ca(secret_slice(&key), &subject, &pem));
-        secret_release(&key);
-        text = buffer_slice(&pem);
-    }
-    return &text;
-}
+#define KIND_COUNT 6U
 
 static void check_words(const char *words, size_t size_max)
 {
@@ -100,47 +79,6 @@ static void try_oauth(const struct http_response *response, const json_t *value)
         check_words(answer.reason.message, sizeof answer.reason.message);
         fuzz_must(answer.reason.message[0] != '\0', "a refusal has its reason");
     }
-}
-
-/* ---- The device service ---- */
-
-static void check_registered(const struct exchange_answer *answer)
-{
-    const struct command complete = {
-        .type = COMMAND_REGISTRATION_COMPLETE,
-        .body.registration_complete = {.epoch = 1,
-                                       .device_id = answer->device_id,
-                                       .tenant = answer->tenant,
-                                       .certificate = answer->certificate,
-                                       .not_after_ms = answer->not_after_ms}};
-    fuzz_must(answer->device_id.size > 0 && answer->certificate.size > 0,
-              "a device that is registered has an id and a certificate");
-    check_command(&complete);
-}
-
-static void try_exchange(struct fuzz_input *input, const struct http_response *response,
-                         const json_t *value)
-{
-    enum exchange_kind kind = (enum exchange_kind)(fuzz_u8(input) % (EXCHANGE_LIST + 1U));
-    struct exchange_answer answer;
-    exchange_answer_read(kind, response, value, &answer);
-    check_words(answer.code, sizeof answer.code);
-    check_words(answer.reason.message, sizeof answer.reason.message);
-    if (answer.result == EXCHANGE_REGISTERED) {
-        check_registered(&answer);
-    }
-    fuzz_must(answer.result != EXCHANGE_REFUSED || answer.reason.message[0] != '\0',
-              "a refusal has its reason");
-    const struct command note = {
-        .type = COMMAND_REGISTRATION_NOTE,
-        .body.registration_note = {.epoch = 1,
-                                   .registration_id = answer.result == EXCHANGE_IN_PROGRESS
-                                                          ? answer.registration_id
-                                                          : (struct slice){0},
-                                   .attempt = 1,
-                                   .error = slice_of(answer.reason.message),
-                                   .code = slice_of(answer.code)}};
-    check_command(&note);
 }
 
 /* ---- The connector program ---- */
@@ -226,7 +164,6 @@ static void try_words(struct slice body, const json_t *value)
         fuzz_must((unsigned char)*at >= ' ' && *at != 0x7F, "a quotation is one line");
     }
     (void)json_number(value, "expires_in", 1);
-    (void)exchange_error_ends_token(body);
 }
 
 /* ---- The pivot menu: whatever modules say can be sent on ---- */
@@ -273,11 +210,10 @@ static void try_answer(struct fuzz_input *input, const struct http_response *res
     json_t *value = json_read(response->body);
     switch (kind) {
     case 0: try_oauth(response, value); break;
-    case 1: try_exchange(input, response, value); break;
-    case 2: try_ctia(response); break;
-    case 3: try_casebook(value); break;
-    case 4: try_pivot(value); break;
-    case 5:
+    case 1: try_ctia(response); break;
+    case 2: try_casebook(value); break;
+    case 3: try_pivot(value); break;
+    case 4:
         try_connector(input, response);
         try_instances(value);
         break;
@@ -289,24 +225,17 @@ static void try_answer(struct fuzz_input *input, const struct http_response *res
 /* An answer that grants everything, but for what the input puts in its place. */
 static json_t *some_success(struct fuzz_input *input, const struct fuzz_texts *texts)
 {
-    static const char *const keys[] = {"access_token", "scope",  "expires_in",  "registration_id",
-                                       "status",       "tenant", "certificate", "device_id",
-                                       "id",           "texts",  "observables", "title"};
-    json_t *value =
-        json_pack("{s:s, s:s, s:i, s:s, s:s, s:{s:s}, s:s%, s:s}", "access_token", "abc.def",
-                  "scope", "private-intel casebook", "expires_in", 600, "registration_id", "reg-1",
-                  "status", "registered", "tenant", "id", "tenant-1", "certificate",
-                  texts->items[0].data, texts->items[0].size, "device_id", "device-1");
+    static const char *const keys[] = {"access_token", "scope",       "expires_in", "id",
+                                       "texts",        "observables", "title"};
+    json_t *value = json_pack("{s:s, s:s, s:i}", "access_token", "abc.def", "scope",
+                              "private-intel casebook", "expires_in", 600);
     fuzz_must(value != NULL, "an answer is made");
     (void)json_object_set_new(value, "id", json_string("https://a.example/casebook-1"));
     (void)json_object_set_new(value, "observables",
                               json_pack("[{s:s,s:s}]", "type", "ip", "value", "192.0.2.1"));
     for (unsigned i = fuzz_u8(input) % 3U; i > 0; i--) {
         const char *key = keys[fuzz_u8(input) % (sizeof keys / sizeof keys[0])];
-        json_t *put = fuzz_json(input, texts, 2);
-        put =
-            strcmp(key, "tenant") == 0 && json_is_string(put) ? json_pack("{s:o}", "id", put) : put;
-        (void)json_object_set_new(value, key, put);
+        (void)json_object_set_new(value, key, fuzz_json(input, texts, 2));
     }
     return value;
 }
@@ -316,7 +245,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const unsigned codes[] = {200, 201, 202, 204, 400, 401, 403, 404, 408,
                                      410, 413, 422, 425, 429, 500, 502, 503, 302};
     struct fuzz_input input = {.at = data, .left = size};
-    const struct fuzz_texts texts = {.items = certificate(), .count = 1};
+    const struct slice type_id = slice_of(INSTANCE_GENERIC_TYPE);
+    const struct fuzz_texts texts = {.items = &type_id, .count = 1};
     struct http_response response = {.quota_limit = UINT64_MAX, .quota_remaining = UINT64_MAX};
     unsigned how = fuzz_u8(&input);
     response.code = codes[fuzz_u8(&input) % (sizeof codes / sizeof codes[0])];

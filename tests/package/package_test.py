@@ -99,7 +99,7 @@ class Machine:
         self.write("/etc/muster/ca.pem", pathlib.Path(cloud.endpoints["ca"]).read_text())
         settings = {"serial": self.name, "rpc_listen": f"{self.address}:7670", "peer_listen": f"{self.address}:7671",
                     "visibility_url": region["visibility"], "ctia_url": region["private_intel"],
-                    "sse_url": region["sse"], "cloud_ca_file": "/etc/muster/ca.pem"}
+                    "cloud_ca_file": "/etc/muster/ca.pem"}
         self.write("/etc/muster/musterd.conf", "".join(f'{key} = "{value}"\n' for key, value in settings.items()))
         self.run("musterd --check-config; systemctl enable --now musterd")
         self.status()
@@ -113,8 +113,8 @@ def form(machines: list[Machine], cloud: Cloud) -> None:
     for machine in machines[1:]:
         machine.run("muster cluster join --yes --token-file -", first.run("muster cluster token create"))
     wait_for("three voters", lambda: first.status()["can_lose"] == 1)
-    first.run("muster registration enable AMERICAS; muster registration register --token-file -",
-              cloud.registration_token())
+    first.run(f"muster registration enable AMERICAS; muster registration register --appliance {first.name} --yes")
+    first.run("muster export enable --all --yes")
     cloud.add_client("client-1", "a password")
     first.run("muster credentials add main --client-id client-1 --password-file -", "a password")
 

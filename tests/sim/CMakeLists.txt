@@ -23,7 +23,6 @@ add_executable(muster-sim
     whole_casebook.c
     whole_check.c
     whole_deletion.c
-    whole_device.c
     whole_feed.c
     whole_http.c
     whole_join.c
@@ -31,6 +30,7 @@ add_executable(muster-sim
     whole_key_check.c
     whole_lone.c
     whole_mail.c
+    whole_module.c
     whole_node.c
     whole_operator.c
     whole_reads.c
@@ -121,7 +121,7 @@ add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 2
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
-add_control(sees_second_registration "rule: two devices" --whole --sabotage register --seeds 6..300)
+add_control(sees_second_registration "rule: two modules" --whole --sabotage register)
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters --seeds 2..300)
 add_control(sees_too_many_voters_of_state "rule: wrong voters: [0-9]+ voters, and" --whole --roles --nodes 5

@@ -71,7 +71,7 @@ enum sabotage {
     SABOTAGE_SECRET,    /* A password is not sealed. */
     SABOTAGE_ANSWER,    /* What failed is answered as done. */
     SABOTAGE_BODY,      /* One node writes other sightings than the rest. */
-    SABOTAGE_REGISTER,  /* A registration is asked for with a new token each time. */
+    SABOTAGE_REGISTER,  /* A module is made without its cluster's id. */
     SABOTAGE_KEEP,      /* Nodes say that they keep a key, and do not. */
     SABOTAGE_VOTERS,    /* Leaders want two voters more than the state. */
     SABOTAGE_LEAVERS,   /* Who left stays in raft's configuration. */

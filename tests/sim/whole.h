@@ -8,7 +8,7 @@
  *     whole_reads.c    linearizable reads, by the algorithm of consensus
  *     whole_http.c     HTTPS: late, lost, twice (in place of http_client.c)
  *     whole_vendor.c   the cloud: tokens, imports, quota
- *     whole_device.c   the cloud's devices: registration tokens, registrations, the portal
+ *     whole_module.c   the cloud's module instances, and the portal
  *     whole_operator.c who registers, pauses, adds credentials
  *     whole_feed.c     who submits records through ingest, and again until they are taken
  *     whole_mail.c     what happened to each message, its parts, and what must be stored of it
@@ -37,12 +37,10 @@
 
 struct command;
 
-/* Devices are registered in the simulated cloud's way only where this is set. */
-#define WHOLE_EXCHANGE_URL "https://exchange.example"
+#define WHOLE_RELAY_URL "https://relay.example"
 
 #define WHOLE_ANSWERS_MAX 1024U
-#define WHOLE_DEVICES_MAX 256U
-#define WHOLE_TOKENS_MAX 256U
+#define WHOLE_MODULES_MAX 256U
 #define WHOLE_SIGHTINGS_MAX 16384U /* A power of two; a run has some hundreds. */
 #define WHOLE_RECORDS_MAX 8192U
 #define WHOLE_FEEDS 3U
@@ -53,7 +51,6 @@ struct command;
 #define WHOLE_REGISTERS 2U
 #define WHOLE_CONTENDERS 4U
 #define WHOLE_LONES 2U
-#define WHOLE_TOKEN_SIZE 33U
 
 /* What has happened, for the balance. */
 enum whole_count {
@@ -128,13 +125,13 @@ struct errand {
     struct site *site;
     struct http_call *call; /* NULL: nobody waits for it any more. */
     struct errand *next;    /* In the site's list, while somebody waits. */
+    raft_term term;         /* Of the node, when it began the call. */
     unsigned references;    /* Events that have it. */
     bool lost;              /* Its reply will not come. */
     bool once;              /* The client never sends it again. */
     char *method;
     char *path; /* Without the host. */
     char *authorization;
-    char *certificate;
     char *body;
     unsigned code; /* The reply. */
     char *reply;
@@ -149,28 +146,14 @@ struct http_client {
 
 /* ---- The cloud ---- */
 
-enum device_state {
-    DEVICE_IN_PROGRESS,
-    DEVICE_REGISTERED,
-    DEVICE_DELETING,
-    DEVICE_GONE,
-    DEVICE_FAILED,
-};
-
-struct device {
-    enum device_state state;
+struct module {
+    char id[32];
+    char cluster_id[STORE_ID_SIZE_MAX + 1];
     char serial[STORE_SERIAL_SIZE_MAX + 1];
-    char token[WHOLE_TOKEN_SIZE];
-    bool revoked;
-    uint64_t due_ms; /* When IN_PROGRESS or DELETING ends. */
-};
-
-enum token_fate { TOKEN_GOOD, TOKEN_EXPIRED, TOKEN_WRONG_REGION, TOKEN_UNKNOWN, TOKEN_FATE_COUNT };
-
-struct device_token {
-    char text[WHOLE_TOKEN_SIZE];
-    enum token_fate fate;
-    unsigned devices; /* That were made with it. */
+    bool is_present;
+    bool is_disabled;
+    const struct site *maker;
+    raft_term term; /* In which its maker led. */
 };
 
 struct sighting {
@@ -180,10 +163,8 @@ struct sighting {
 };
 
 struct vendor {
-    struct device devices[WHOLE_DEVICES_MAX];
-    size_t device_count;
-    struct device_token tokens[WHOLE_TOKENS_MAX];
-    size_t token_count;
+    struct module modules[WHOLE_MODULES_MAX];
+    size_t module_count;
     struct sighting sightings[WHOLE_SIGHTINGS_MAX];
     uint64_t bearer_count;
     uint64_t bearers_revoked; /* Those up to this number. */
@@ -350,17 +331,13 @@ void http_forget(struct http_client *client); /* The node crashed. */
 void vendor_serve(struct world *world, struct errand *errand);
 void vendor_reply(struct errand *errand, unsigned code, json_t *body);
 bool vendor_bearer(struct world *world, struct errand *errand, unsigned *client);
-/* To casebooks and response actions; false with a 401, 403 or 404 as the reply. */
+/* To casebooks, modules and response actions; false with a 401, 403 or 404 as the reply. */
 bool vendor_lets_in(struct world *world, struct errand *errand);
 const struct sighting *vendor_sighting(const struct world *world, const char *external_id);
 
-/* whole_device.c */
-bool device_serve(struct world *world, struct errand *errand);
-void device_tick(struct world *world);
-void device_portal(struct world *world);
-const char *device_make_token(struct world *world, enum token_fate fate);
-extern const char device_key_pem[];
-extern const char device_request_pem[];
+/* whole_module.c */
+bool module_serve(struct world *world, struct errand *errand);
+void module_portal(struct world *world);
 
 /* whole_key.c */
 extern const char whole_cluster_id[];
@@ -426,11 +403,10 @@ void register_check(struct world *world);
 /* whole_check.c */
 const char *whole_count_name(enum whole_count count);
 void whole_check_departure(struct site *site, const struct errand *errand);
-void whole_check_devices(struct world *world);
+void whole_check_new_module(struct world *world, const struct module *made);
 void whole_check_leader(const struct sim_node *node);
 /* A command was applied, here first of all nodes. */
 void whole_check_applied(struct sim_node *node, struct slice entry, uint32_t refusal);
-bool device_is_present(const struct device *device);
 bool whole_is_settled(struct world *world);
 void whole_check_end(struct world *world);
 

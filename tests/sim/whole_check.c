@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "names.h"
 #include "raft_view.h"
 #include "store/command.h"
@@ -81,24 +82,14 @@ void whole_check_departure(struct site *site, const struct errand *errand)
 
 /* ---- At the cloud ---- */
 
-/* At most one device is registered. */
-void whole_check_devices(struct world *world)
+/* Two leaders may each make a module, and the later one then deletes the second. But one leader
+ * must find its own module again, however many replies are lost. */
+void whole_check_new_module(struct world *world, const struct module *made)
 {
-    const struct vendor *vendor = &world->whole->vendor;
-    size_t present = 0;
-    for (size_t i = 0; i < vendor->device_count; i++) {
-        enum device_state state = vendor->devices[i].state;
-        bool of_lone = strncmp(vendor->devices[i].serial, "serial-of-", 10) == 0;
-        present += !of_lone && (state == DEVICE_IN_PROGRESS || state == DEVICE_REGISTERED);
-    }
-    if (present > 1) {
-        check_fail(world, VERDICT_RULE, "two devices: %zu devices are registered for one cluster",
-                   present);
-    }
-    for (size_t i = 0; i < vendor->token_count; i++) {
-        if (vendor->tokens[i].devices > 1) {
-            check_fail(world, VERDICT_RULE,
-                       "two devices: a lost reply became a second registration");
+    for (const struct module *other = world->whole->vendor.modules; other < made; other++) {
+        if (other->is_present && other->maker == made->maker && other->term == made->term) {
+            check_fail(world, VERDICT_RULE, "two modules: %s is made beside %s", made->id,
+                       other->id);
         }
     }
 }
@@ -123,7 +114,7 @@ void whole_check_leader(const struct sim_node *node)
 /* What the cluster must keep to itself is in no entry. */
 static void check_secrets(struct world *world, struct slice entry)
 {
-    static const char *const canaries[] = {"password-", "PRIVATE KEY", "5eed00000000"};
+    static const char *const canaries[] = {"password-", "PRIVATE KEY"};
     for (size_t i = 0; i < sizeof canaries / sizeof canaries[0]; i++) {
         if (memmem(entry.data, entry.size, canaries[i], strlen(canaries[i])) != NULL) {
             check_fail(world, VERDICT_RULE, "secret told: '%s' is in an entry", canaries[i]);
@@ -148,9 +139,9 @@ static void check_admission(struct world *world, const struct lone *lone)
         check_fail(world, VERDICT_RULE, "registered joiner: %s is admitted while %s", lone->name,
                    registration_state_name(view.state));
     }
-    for (size_t i = 0; waits && i < vendor->device_count; i++) {
-        const struct device *device = &vendor->devices[i];
-        if (device_is_present(device) && strcmp(device->serial, lone->serial) == 0) {
+    for (size_t i = 0; waits && i < vendor->module_count; i++) {
+        const struct module *module = &vendor->modules[i];
+        if (module->is_present && strcmp(module->serial, lone->serial) == 0) {
             check_fail(world, VERDICT_RULE,
                        "registered joiner: %s is admitted, and the cloud lists it", lone->name);
         }
@@ -211,6 +202,22 @@ static bool verdicts_are_applied(const struct site *site)
            (site->file_verdicts_term == site->term && file_verdicts_are_idle(site->file_verdicts));
 }
 
+/* The cloud has exactly one module of the cluster, and it is as the state says. */
+static bool is_registered_once(const struct vendor *vendor, const struct registration_view *view)
+{
+    size_t count = 0;
+    bool agrees = false;
+    for (size_t i = 0; i < vendor->module_count; i++) {
+        const struct module *module = &vendor->modules[i];
+        if (module->is_present && module->maker->lone == NULL) {
+            count++;
+            agrees = !module->is_disabled && slice_is(view->device_id, module->id) &&
+                     slice_is(view->serial, module->serial);
+        }
+    }
+    return view->state == REGISTRATION_REGISTERED && count == 1 && agrees;
+}
+
 bool whole_is_settled(struct world *world)
 {
     struct arena arena = {0};
@@ -220,7 +227,8 @@ bool whole_is_settled(struct world *world)
     bool settled = site != NULL && feed_idle(world) && verdicts_are_applied(site) &&
                    !failed(store_export(site->node->store, &arena, &export)) &&
                    !failed(store_registration(site->node->store, &arena, &registration)) &&
-                   export.pending == 0 && registration.state == REGISTRATION_REGISTERED &&
+                   export.pending == 0 &&
+                   is_registered_once(&world->whole->vendor, &registration) &&
                    key_is_settled(world, site->node->store);
     arena_release(&arena);
     return settled &&
@@ -254,5 +262,4 @@ void whole_check_end(struct world *world)
         register_check(world);
     }
     key_check_end(world);
-    whole_check_devices(world);
 }

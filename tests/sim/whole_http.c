@@ -38,7 +38,6 @@ void errand_release(struct errand *errand)
     free(errand->method);
     free(errand->path);
     free(errand->authorization);
-    free(errand->certificate);
     free(errand->body);
     free(errand->reply);
     free(errand);
@@ -64,13 +63,9 @@ static void sabotage_body(struct errand *errand)
     if (world->options.sabotage == SABOTAGE_BODY && errand->site->node->number == 1) {
         at = strstr(errand->body, "somebody@");
     } else if (world->options.sabotage == SABOTAGE_REGISTER &&
-               strcmp(errand->path, "/sim/v1/devices:register") == 0) {
-        at = strstr(errand->body, "serial-");
-        char *token = strstr(errand->body, "5eed");
-        if (token != NULL) {
-            memcpy(token, device_make_token(world, TOKEN_GOOD), WHOLE_TOKEN_SIZE - 1);
-        }
-        at = at != NULL ? at + 1 + whole_draw(world, 0, 4) : NULL;
+               strcmp(errand->path, INSTANCE_PATH) == 0) {
+        static const char key[] = "\"external_id\":\""; /* The first has the cluster's id. */
+        at = strstr(errand->body, key) + strlen(key);
     }
     if (at != NULL) {
         *at = 'S';
@@ -87,16 +82,14 @@ static struct errand *new_errand(struct http_client *client, struct http_call *c
     }
     errand->site = client->site;
     errand->call = call;
+    errand->term = client->site->term;
     const struct sim_options *options = &client->site->node->world->options;
     bool repeats = options->sabotage == SABOTAGE_REPEAT && strstr(path, "/trigger/") != NULL;
     errand->once = call->once && !repeats;
     errand->method = copy(slice_of(call->method));
     errand->path = copy(slice_of(path));
-    errand->certificate = copy(call->certificate_pem);
     errand->body = copy(call->body);
-    if (client->site->lone == NULL) {
-        sabotage_body(errand);
-    }
+    sabotage_body(errand);
     errand->authorization = copy((struct slice){0});
     for (size_t i = 0; i < HTTP_HEADERS_MAX && call->headers[i] != NULL; i++) {
         static const char name[] = "Authorization: ";
@@ -196,7 +189,9 @@ static uint64_t patience_ms(struct world *world, const struct errand *errand)
 static void send_back(struct errand *errand)
 {
     struct world *world = errand->site->node->world;
-    errand->lost = whole_chance(world, world->whole->temper.reply_lost_percent);
+    /* A run makes few modules, and a lost reply matters most there. */
+    const bool makes_module = strcmp(errand->path, INSTANCE_PATH) == 0 && !world->whole->healed;
+    errand->lost = whole_chance(world, makes_module ? 40 : world->whole->temper.reply_lost_percent);
     if (errand->lost) {
         world->whole->counts[WHOLE_REPLIES_LOST]++;
         world_say(world, "    cloud: the reply %u to %s %s is lost", errand->code, errand->method,

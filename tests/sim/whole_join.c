@@ -138,13 +138,12 @@ static void propose_admission(struct petition *petition)
     }
 }
 
-static void on_looked_up(void *argument, enum cloud_check check, struct slice device_id,
-                         struct status reason)
+static void on_looked_up(void *argument, enum cloud_check check, struct status reason)
 {
     (void)reason;
     struct petition *petition = argument;
     struct world *world = petition->lone->node.world;
-    petition->cloud = admission_of_cloud(petition->site->node->store, check, device_id);
+    petition->cloud = check;
     world_say(world, "node %u: the cloud %s the serial of %s", petition->site->node->number,
               petition->cloud == CLOUD_CHECK_REGISTERED     ? "lists"
               : petition->cloud == CLOUD_CHECK_UNREGISTERED ? "does not list"

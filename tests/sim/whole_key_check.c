@@ -111,8 +111,7 @@ static void check_sealed(struct sim_node *node)
 void key_check_applied(struct sim_node *node, const struct command *command)
 {
     bool seals = command->type == COMMAND_CLUSTER_INIT || command->type == COMMAND_CREDENTIAL_PUT ||
-                 command->type == COMMAND_REGISTRATION_BEGIN ||
-                 command->type == COMMAND_REGISTRATION_RENEW || command->type == COMMAND_KEY_RESEAL;
+                 command->type == COMMAND_REGISTRATION_BEGIN || command->type == COMMAND_KEY_RESEAL;
     if (command->type == COMMAND_KEY_RESEAL) {
         check_held(node, &command->body.key_reseal);
     }

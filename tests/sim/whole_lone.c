@@ -121,26 +121,34 @@ static struct slice seal(struct lone *lone, struct arena *arena, const char *wha
     return copy;
 }
 
-static void begin(struct lone *lone, uint64_t epoch)
+static void add_client(struct lone *lone)
 {
     struct arena arena = {0};
-    const char *token = device_make_token(lone->node.world, TOKEN_GOOD);
+    const struct command put = {
+        .type = COMMAND_CREDENTIAL_PUT,
+        .body.credential_put = {.name = slice_of("main"),
+                                .client_id = slice_of("client-whole"),
+                                .sealed_password =
+                                    seal(lone, &arena, "credential/main", 1, "password-whole"),
+                                .region = slice_of("AMERICAS"),
+                                .generation = 1,
+                                .key_epoch = 1},
+    };
+    do_command(lone, &put);
+    arena_release(&arena);
+}
+
+static void begin(struct lone *lone, uint64_t epoch)
+{
     const struct command command = {
         .type = COMMAND_REGISTRATION_BEGIN,
-        .body.registration_begin =
-            {
-                .mode = slice_of("machine"),
-                .node_id = lone->node.id,
-                .serial = slice_of(lone->serial),
-                .sealed_token = seal(lone, &arena, "registration_token", epoch, token),
-                .sealed_key = seal(lone, &arena, "device_key", epoch, device_key_pem),
-                .csr = slice_of(device_request_pem),
-                .epoch = epoch,
-                .key_epoch = 1,
-            },
+        .body.registration_begin = {.mode = slice_of("machine"),
+                                    .node_id = lone->node.id,
+                                    .serial = slice_of(lone->serial),
+                                    .epoch = epoch,
+                                    .key_epoch = 1},
     };
     do_command(lone, &command);
-    arena_release(&arena);
 }
 
 static void act_registration(struct lone *lone, const struct registration_view *view)
@@ -148,9 +156,11 @@ static void act_registration(struct lone *lone, const struct registration_view *
     struct world *world = lone->node.world;
     if (view->state == REGISTRATION_DISABLED) {
         const struct command command = {
-            .type = COMMAND_REGISTRATION_ENABLE,
-            .body.registration_enable.region = slice_of("AMERICAS"),
+            .type = COMMAND_REGISTRATION_CHOOSE,
+            .body.registration_choose = {slice_of("AMERICAS"), slice_of("relay"),
+                                         slice_of(WHOLE_RELAY_URL)},
         };
+        add_client(lone);
         do_command(lone, &command);
     } else if (view->state == REGISTRATION_ENABLED || view->state == REGISTRATION_FAILED) {
         begin(lone, view->epoch + 1);
@@ -227,16 +237,19 @@ static void open_store(struct lone *lone)
     if (mkdir(directory, 0700) != 0 || failed(store_open(&options, &lone->node.store))) {
         abort();
     }
+    char cluster_id[33];
+    (void)snprintf(cluster_id, sizeof cluster_id, "%032x", lone->node.number);
     const struct command command = {
         .type = COMMAND_CLUSTER_INIT,
-        .body.cluster_init = {.cluster_id = slice_of("fedcba9876543210fedcba9876543210"),
+        .body.cluster_init = {.cluster_id = slice_of(cluster_id),
                               .ca_certificate = slice_of("ca"),
                               .sealed_ca_key = slice_of("sealed"),
                               .key_epoch = 1,
                               .member = {.node_id = lone->node.id,
                                          .name = slice_of(lone->name),
                                          .serial = slice_of(lone->serial),
-                                         .standing = STANDING_STANDALONE}},
+                                         .standing = STANDING_STANDALONE,
+                                         .level = STORE_LEVEL}},
     };
     do_command(lone, &command);
 }
@@ -253,7 +266,6 @@ void lone_start(struct world *world)
         (void)snprintf(lone->name, sizeof lone->name, "lone-%u", i);
         (void)snprintf(lone->serial, sizeof lone->serial, "serial-of-lone-%u", i);
         const struct cloud_context context = {
-            .endpoints[REGION_AMERICAS].sse_url = WHOLE_EXCHANGE_URL,
             .export_interval_ms = 1000,
             .keys = &world->whole->keys,
             .node_name = lone->name,

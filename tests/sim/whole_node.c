@@ -251,7 +251,7 @@ void site_open(struct sim_node *node)
     struct whole *whole = node->world->whole;
     struct site *site = &whole->sites[node->number];
     const struct cloud_context context = {
-        .endpoints[REGION_AMERICAS].sse_url = WHOLE_EXCHANGE_URL,
+        .device_heartbeat_ms = 20000,
         .export_interval_ms = 1000,
         .store = node->store,
         .keys = &site->keys,

@@ -198,13 +198,14 @@ static const struct member *any_member(const struct outlook *outlook)
 static void enable(struct outlook *outlook)
 {
     const struct command command = {
-        .type = COMMAND_REGISTRATION_ENABLE,
-        .body.registration_enable.region = slice_of("AMERICAS"),
+        .type = COMMAND_REGISTRATION_CHOOSE,
+        .body.registration_choose = {slice_of("AMERICAS"), slice_of("relay"),
+                                     slice_of(WHOLE_RELAY_URL)},
     };
     do_command(outlook, &command, "");
 }
 
-static void register_machine(struct outlook *outlook, enum token_fate fate)
+static void register_machine(struct outlook *outlook)
 {
     const struct member *machine = any_member(outlook);
     uint64_t epoch = outlook->registration.epoch + 1;
@@ -215,18 +216,14 @@ static void register_machine(struct outlook *outlook, enum token_fate fate)
                 .mode = slice_of("machine"),
                 .node_id = machine->node_id,
                 .serial = machine->serial,
-                .sealed_token = seal(outlook, "registration_token", epoch,
-                                     device_make_token(outlook->world, fate)),
-                .sealed_key = seal(outlook, "device_key", epoch, device_key_pem),
-                .csr = slice_of(device_request_pem),
                 .epoch = epoch,
                 .key_epoch = outlook->site->keys.epoch,
             },
     };
-    do_command(outlook, &command, "with a token from the portal");
+    do_command(outlook, &command, "");
 }
 
-/* The cloud does not take the device: the export holds until a person does something about it. */
+/* The module is disabled or deleted, until a person does something about it. */
 static bool is_held(const struct outlook *outlook)
 {
     return outlook->registration.state == REGISTRATION_REGISTERED &&
@@ -237,13 +234,13 @@ static bool is_held(const struct outlook *outlook)
 static void go_back(struct outlook *outlook)
 {
     const struct registration_view *view = &outlook->registration;
-    bool gone = slice_equal(view->error_code, slice_of("device_deregistered"));
+    bool gone = slice_equal(view->error_code, slice_of("module_deleted"));
     struct command command = {
         .type = gone ? COMMAND_REGISTRATION_FORGET : COMMAND_DEREGISTRATION_BEGIN,
     };
     /* Both begin with the epoch. */
     command.body.registration_forget.epoch = view->epoch;
-    do_command(outlook, &command, "for the cloud does not take the device");
+    do_command(outlook, &command, "for the cloud refuses the module");
 }
 
 static void act_registration(struct outlook *outlook)
@@ -251,9 +248,6 @@ static void act_registration(struct outlook *outlook)
     struct world *world = outlook->world;
     const struct registration_view *view = &outlook->registration;
     bool healed = world->whole->healed;
-    enum token_fate fate = healed || whole_chance(world, 80)
-                               ? TOKEN_GOOD
-                               : (enum token_fate)whole_draw(world, 0, TOKEN_FATE_COUNT - 1);
     if (is_held(outlook)) {
         go_back(outlook);
     } else if (view->state == REGISTRATION_DISABLED) {
@@ -262,7 +256,7 @@ static void act_registration(struct outlook *outlook)
         const struct command command = {.type = COMMAND_REGISTRATION_DISABLE};
         do_command(outlook, &command, "");
     } else if (view->state == REGISTRATION_ENABLED || view->state == REGISTRATION_FAILED) {
-        register_machine(outlook, fate);
+        register_machine(outlook);
     } else if (view->state == REGISTRATION_REGISTERED && !healed && whole_chance(world, 25)) {
         const struct command command = {
             .type = COMMAND_DEREGISTRATION_BEGIN,
@@ -431,10 +425,37 @@ static void act_export(struct outlook *outlook)
     }
 }
 
+static void switch_export(struct outlook *outlook)
+{
+    const struct command command = {
+        .type = COMMAND_EXPORT_CONSENT,
+        .body.export_consent.consent = outlook->export.enabled ? CONSENT_REFUSED : CONSENT_GIVEN,
+    };
+    do_command(outlook, &command, outlook->export.enabled ? "disabled" : "enabled");
+}
+
 /* ---- What next ---- */
+
+/* The next step towards a working API client, which the relay needs. False: one is in use. */
+static bool provide_client(struct outlook *outlook)
+{
+    const struct credential_view *main = credential_of(outlook, "main");
+    if (main == NULL || !slice_equal(main->client_id, slice_of("client-whole")) ||
+        (main->verified_at_ms != 0 && !main->verified)) {
+        put_credential(outlook, "main", "client-whole", "password-whole");
+        return true;
+    }
+    if (!main->selected) {
+        select_credential(outlook, "main");
+    }
+    return !main->selected;
+}
 
 static void act_randomly(struct outlook *outlook)
 {
+    if (whole_chance(outlook->world, 80) && provide_client(outlook)) {
+        return;
+    }
     unsigned drawn = whole_draw(outlook->world, 1, 100);
     bool registered = outlook->registration.state == REGISTRATION_REGISTERED && !is_held(outlook);
     if (outlook->world->options.roles && whole_chance(outlook->world, 4)) {
@@ -445,9 +466,11 @@ static void act_randomly(struct outlook *outlook)
         rotate(outlook);
     } else if (whole_chance(outlook->world, 4)) {
         renew_certificate(outlook);
-    } else if (drawn <= (registered ? 10U : 50U)) {
+    } else if (whole_chance(outlook->world, outlook->export.enabled ? 2 : 30)) {
+        switch_export(outlook);
+    } else if (drawn <= (registered ? 25U : 60U)) {
         act_registration(outlook);
-    } else if (outlook->credentials.count == 0 || drawn <= 65) {
+    } else if (outlook->credentials.count == 0 || drawn <= 75) {
         act_credentials(outlook);
     } else {
         act_export(outlook);
@@ -457,15 +480,11 @@ static void act_randomly(struct outlook *outlook)
 /* One thing at a time, until nothing is in the way of the export. */
 static void act_to_heal(struct outlook *outlook)
 {
-    const struct credential_view *main = credential_of(outlook, "main");
-    bool good = main != NULL && slice_equal(main->client_id, slice_of("client-whole"));
-    if (good && main->verified_at_ms != 0 && !main->verified) {
-        good = false;
+    if (provide_client(outlook)) {
+        return;
     }
-    if (!good) {
-        put_credential(outlook, "main", "client-whole", "password-whole");
-    } else if (!main->selected) {
-        select_credential(outlook, "main");
+    if (!outlook->export.enabled) {
+        switch_export(outlook);
     } else if (outlook->export.paused) {
         pause_export(outlook, false);
     } else {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "raft_view.h"
+#include "store/command.h"
 #include "store/seal.h"
 #include "whole_cases.h"
 
@@ -56,10 +57,12 @@ void whole_run_event(void *payload)
 
 /* ---- The whole ---- */
 
-/* Every fourth cluster is one of release 0.1.0, whose members name no level. */
+/* Every fourth cluster has the lowest level at which a relay can be registered. */
 uint64_t whole_level(const struct world *world)
 {
-    return world->options.cases || world->options.deletes || world->seed % 4 != 0 ? STORE_LEVEL : 0;
+    return world->options.cases || world->options.deletes || world->seed % 4 != 0
+               ? STORE_LEVEL
+               : command_level(COMMAND_REGISTRATION_CHOOSE);
 }
 
 static void on_changed(struct raft_change *request, int status)
@@ -110,9 +113,8 @@ static void tick(void *context, uint64_t argument)
 {
     struct world *world = context;
     (void)argument;
-    device_tick(world);
     if (!world->whole->healed && whole_chance(world, world->whole->temper.portal_percent)) {
-        device_portal(world);
+        module_portal(world);
     }
     unsigned mend_percent = world->options.cases ? MEND_CASES_PERCENT : MEND_PERCENT;
     if (!world->whole->healed && whole_chance(world, mend_percent)) {
@@ -126,7 +128,6 @@ static void tick(void *context, uint64_t argument)
     if (world->whole->healed && whole_chance(world, GATHER_PERCENT)) {
         gather(world);
     }
-    whole_check_devices(world);
     whole_later(world, NULL, 500, tick, world, 0);
 }
 

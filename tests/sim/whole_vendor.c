@@ -24,8 +24,8 @@ struct client {
 };
 
 static const struct client clients[] = {
-    {"client-whole", "password-whole", "private-intel casebook inspect:read enrich:read response",
-     true},
+    {"client-whole", "password-whole",
+     "private-intel casebook inspect:read enrich:read response integration", true},
     {"client-narrow", "password-narrow", "inspect:read enrich:read", false},
 };
 #define CLIENT_COUNT (sizeof clients / sizeof clients[0])
@@ -199,7 +199,7 @@ static bool fails_before(struct world *world, struct errand *errand)
     if (!world->whole->healed && whole_chance(world, 1)) {
         vendor->limited_until_ms = world->now_ms + whole_draw(world, 1000, LIMITED_MS_MAX);
     }
-    if (world->now_ms < vendor->limited_until_ms && strstr(errand->path, "/sim/") == NULL) {
+    if (world->now_ms < vendor->limited_until_ms) {
         errand->retry_after_s = (unsigned)((vendor->limited_until_ms - world->now_ms) / 1000 + 1);
         vendor_reply(errand, 429, json_pack("{s:s}", "error", "Too Many Requests"));
         return true;
@@ -237,7 +237,7 @@ void vendor_serve(struct world *world, struct errand *errand)
         serve_import(world, errand);
         fail_after(world, errand);
     } else if ((world->options.cases && casebook_serve(world, errand)) ||
-               response_serve(world, errand) || device_serve(world, errand)) {
+               response_serve(world, errand) || module_serve(world, errand)) {
         fail_after(world, errand);
     } else {
         vendor_reply(errand, 404, NULL);

@@ -24,6 +24,7 @@ from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
 from testenv.cluster import STEADY, Cluster, Node, World
+from testenv.connector import Neighbour
 from testenv.graph import CLIENT, TENANT, TRIAL_MAILBOX, Graph
 from testenv.nights import flip
 from testenv.page import begin
@@ -57,8 +58,8 @@ class Stage:
         self.graph = Graph(world)
         self.graph.now = self.clock.now
         self.cluster = Cluster(world, 0)
-        self.node = Node(world, "mx1", self.cluster.cloud, serial=GATEWAYS[0].serial, web_user="nobody",
-                         log_level="info", **self.graph.settings, **STEADY)
+        self.node = Neighbour(world, "mx1", self.cluster.cloud, serial=GATEWAYS[0].serial, web_user="nobody",
+                              log_level="info", **self.graph.settings, **STEADY)
         self.cluster.nodes.append(self.node)
         self.cluster.form()
         self.page = begin(world, self.node)
@@ -115,8 +116,7 @@ class Stage:
         shutil.rmtree(self.cluster.cloud.directory)
         self.cluster.cloud = Cloud(self.world)
         region = self.cluster.cloud.endpoints["regions"]["nam"]
-        self.node.settings.update(visibility_url=region["visibility"], ctia_url=region["private_intel"],
-                                  sse_url=region["sse"])
+        self.node.settings.update(visibility_url=region["visibility"], ctia_url=region["private_intel"])
 
     def _wait_for_page(self) -> None:
         wait_for("muster-web is ready", lambda: self.page.ask("GET", "/readyz")[0] == 200, ignore=(OSError,))

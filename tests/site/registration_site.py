@@ -52,7 +52,7 @@ class Machine(Node):
         self.is_server = equipment is Equipment.WATCHED and name not in ON_APPLIANCES
         if self.is_server:
             settings["serial"] = f"server-{name}"
-        super().__init__(world, name, cloud, sse_url="", **settings)
+        super().__init__(world, name, cloud, **settings)
         serial = f"564D-{name.upper()}" if self.is_server else self.serial
         self.appliance = (NodeAppliance(world, self, serial) if equipment is Equipment.WATCHED
                           else UnwatchedAppliance(name, serial))

@@ -19,7 +19,6 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/random.h"
-#include "base/x509.h"
 #include "protocol/record.h"
 #include "store/seal.h"
 
@@ -27,6 +26,7 @@
 #define MAP_SIZE_MAX ((size_t)1 << 30)
 #define RECORDS_PER_COMMAND 500
 #define TICK_MS 20
+#define KILLED_VISITS_MAX 12
 #define RECORD_BODY_SIZE 4096
 #define FIRST_MS UINT64_C(1767323045000)
 
@@ -192,14 +192,12 @@ void world_fault(struct world *world, const char *script)
     json_decref(world_admin(world, "POST", "/faults", script));
 }
 
-void world_token(struct world *world, const char *kind, char out[64])
+size_t world_module_count(struct world *world)
 {
-    char body[128];
-    (void)snprintf(body, sizeof body, "{\"region\":\"nam\",\"kind\":\"%s\"}", kind);
-    json_t *answer = world_admin(world, "POST", "/registration-tokens", body);
-
-    (void)snprintf(out, 64, "%s", json_string_value(json_object_get(answer, "token")));
+    json_t *answer = world_admin(world, "GET", "/instances", NULL);
+    const size_t count = json_object_size(json_object_get(answer, "instances"));
     json_decref(answer);
+    return count;
 }
 
 uint64_t world_summary(struct world *world, const char *key)
@@ -237,7 +235,6 @@ static struct endpoints endpoints_of(struct world *world, const char *region)
     return (struct endpoints){
         .visibility_url = endpoint(world, region, "visibility"),
         .ctia_url = endpoint(world, region, "private_intel"),
-        .sse_url = endpoint(world, region, "sse"),
         .ca_pem = buffer_slice(&world->ca_pem),
     };
 }
@@ -267,8 +264,10 @@ static void fill_store(struct world *world)
                                          .level = STORE_LEVEL}},
     };
     struct command enable = {
-        .type = COMMAND_REGISTRATION_ENABLE,
-        .body.registration_enable.region = slice_of("AMERICAS"),
+        .type = COMMAND_REGISTRATION_CHOOSE,
+        .body.registration_choose = {.region = slice_of("AMERICAS"),
+                                     .through = slice_of("relay"),
+                                     .url = slice_of("https://relay.example")},
     };
 
     CHECK_U64(world_apply(world, init), REFUSAL_NONE);
@@ -313,6 +312,7 @@ void world_open(struct world *world)
     json_decref(world_admin(world, "POST", "/clients",
                             "{\"id\":\"" WORLD_CLIENT "\",\"password\":\"" WORLD_PASSWORD
                             "\",\"region\":\"nam\",\"scopes\":\"" WORLD_SCOPES "\"}"));
+    json_decref(world_admin(world, "POST", "/integration", "{\"silent_health\":true}"));
     world->keys.epoch = 1;
     CHECK_OK(secret_reserve(&world->keys.key, SEAL_KEY_SIZE));
     open_store(world);
@@ -394,6 +394,30 @@ bool world_dies_at(struct world *world, const char *fault, world_condition holds
     return died;
 }
 
+void world_kill_registrar(struct world *world, void (*prepare)(struct world *),
+                          world_condition holds, void (*check)(struct world *))
+{
+    static const char *const points[] = {"registrar.call", "registrar.answered",
+                                         "registrar.propose", "registrar.proposed"};
+    char fault[64];
+
+    for (size_t i = 0; i < sizeof points / sizeof points[0]; i++) {
+        bool died = true;
+        for (unsigned visit = 0; died && visit < KILLED_VISITS_MAX; visit++) {
+            (void)snprintf(fault, sizeof fault, "%s:%u:kill", points[i], visit);
+            check_row(fault);
+            world->flushes = visit % 2 == 0;
+            prepare(world);
+            died = world_dies_at(world, fault, holds);
+            CHECK(died || visit > 0); /* A point that is never met would prove nothing. */
+            world_lead(world);
+            world_until(world, holds, fault);
+            check(world);
+        }
+        CHECK(!died);
+    }
+}
+
 void world_close(struct world *world)
 {
     close_node(world);
@@ -425,32 +449,23 @@ void world_lead(struct world *world)
 
 void world_register(struct world *world, const char *token)
 {
-    struct secret key = {0};
-    struct buffer csr = {0};
-    struct buffer sealed_token = {0};
-    struct buffer sealed_key = {0};
+    struct buffer sealed = {0};
 
     world->epoch++;
-    CHECK_OK(x509_make_key(&key));
-    CHECK_OK(x509_make_request(secret_slice(&key), slice_of("esa1"), &csr));
+    if (token[0] != '\0') {
+        (void)seal(world, "registration_token", world->epoch, slice_of(token), &sealed);
+    }
     struct command begin = {
         .type = COMMAND_REGISTRATION_BEGIN,
         .body.registration_begin = {.mode = slice_of("machine"),
                                     .node_id = 1,
                                     .serial = slice_of(WORLD_SERIAL),
-                                    .sealed_token = seal(world, "registration_token", world->epoch,
-                                                         slice_of(token), &sealed_token),
-                                    .sealed_key = seal(world, "device_key", world->epoch,
-                                                       secret_slice(&key), &sealed_key),
-                                    .csr = buffer_slice(&csr),
+                                    .sealed_token = buffer_slice(&sealed),
                                     .epoch = world->epoch,
                                     .key_epoch = 1},
     };
     CHECK_U64(world_apply(world, begin), REFUSAL_NONE);
-    secret_release(&key);
-    buffer_release(&csr);
-    buffer_release(&sealed_token);
-    buffer_release(&sealed_key);
+    buffer_release(&sealed);
 }
 
 void world_put_credentials(struct world *world, const char *client_id, const char *password,
@@ -618,12 +633,11 @@ bool world_exported(struct world *world)
 
 void world_enrol(struct world *world)
 {
-    char token[64];
+    const struct command consent = {.type = COMMAND_EXPORT_CONSENT,
+                                    .body.export_consent.consent = CONSENT_GIVEN};
 
-    world_token(world, "valid", token);
-    world_register(world, token);
+    CHECK_U64(world_apply(world, consent), REFUSAL_NONE);
     world_put_credentials(world, WORLD_CLIENT, WORLD_PASSWORD, "AMERICAS");
     world_lead(world);
-    world_until(world, world_registered, "registered");
     world_until(world, world_verified, "credentials verified");
 }

@@ -21,7 +21,7 @@
 #define WORLD_SERIAL "420D56F3-1E2A"
 #define WORLD_CLIENT "client-11111111-2222-3333-4444-555555555555"
 #define WORLD_PASSWORD "a-password-of-the-simulated-cloud"
-#define WORLD_SCOPES "private-intel casebook inspect enrich response"
+#define WORLD_SCOPES "private-intel casebook inspect enrich response integration"
 #define WORLD_HEARTBEAT_MS 200
 
 struct world_proposal;
@@ -59,12 +59,13 @@ enum refusal world_apply(struct world *world, struct command command);
 
 /* The operator's side of things. */
 void world_lead(struct world *world);
-void world_register(struct world *world, const char *token); /* Begins it only. */
+/* Only begins it. A relay, which is chosen at first, takes the empty token. */
+void world_register(struct world *world, const char *token);
 void world_put_credentials(struct world *world, const char *client_id, const char *password,
                            const char *region);
 void world_put_records(struct world *world, size_t count);
 
-/* All of the above with a good token and good credentials, and waits until it is exporting. */
+/* Adds good credentials, enables the export, leads, and waits until they are verified. */
 void world_enrol(struct world *world);
 
 /* Run the loop until it holds; the test fails, with `what`, after PATIENCE_MS. */
@@ -76,6 +77,11 @@ void world_run_ms(struct world *world, unsigned ms);
  * ends when it holds; then it is opened here again, with what was flushed, and does not lead. True if
  * it died. */
 bool world_dies_at(struct world *world, const char *fault, world_condition holds);
+
+/* Kills the leader at each visit to each fault point of the registrar. `prepare` stores an intent,
+ * and the next leader must go on until `holds`; then `check` looks at the other side. */
+void world_kill_registrar(struct world *world, void (*prepare)(struct world *),
+                          world_condition holds, void (*check)(struct world *));
 
 bool world_registered(struct world *world);
 bool world_verified(struct world *world);
@@ -89,7 +95,7 @@ json_t *world_http(const char *method, const char *url, const char *body);
 /* The simulator's admin listener: the answer, which the caller releases. NULL body: GET. */
 json_t *world_admin(struct world *world, const char *method, const char *path, const char *body);
 void world_fault(struct world *world, const char *script);
-void world_token(struct world *world, const char *kind, char out[64]);
+size_t world_module_count(struct world *world);
 uint64_t world_summary(struct world *world, const char *key); /* Of the sightings. */
 
 #endif

@@ -10,6 +10,8 @@ from testenv.wait import wait_for
 
 # Everything that the widgets and the export need.
 SCOPES = "private-intel casebook inspect:read enrich:read response"
+RELAY_SCOPES = f"{SCOPES} integration"
+MODULES = "/iroh/iroh-int/module-instance"
 
 
 class Cloud:
@@ -44,9 +46,6 @@ class Cloud:
     def add_client(self, client_id, password, region="nam", scopes=SCOPES):
         self.post("/clients", {"id": client_id, "password": password, "region": region, "scopes": scopes})
 
-    def registration_token(self, **fields):
-        return self.post("/registration-tokens", {"region": "nam", **fields})["token"]
-
     def fault(self, **script):
         return self.post("/faults", script)["fault_id"]
 
@@ -63,13 +62,17 @@ class Cloud:
     def external_ids(self):
         return self.get("/sightings/external-ids").split()
 
-    def devices(self, state=None):
-        return [device for device in self.json("/devices")["devices"] if state in (None, device["state"])]
+    def modules(self):
+        """The IDs of all module instances."""
+        return list(self.json("/instances")["instances"])
+
+    def add_foreign_relay(self, serial):
+        """The module of another cluster, whose machine has this serial number."""
+        self.post("/instances/foreign", {"external_references": [{"class": "muster-serial", "external_id": serial}]})
 
     def requests(self, path, since=0):
         return self.json(f"/requests?since={since}&limit=100000&path={path}")["requests"]
 
     def lists_asked(self):
-        """How often anyone asked for the list of devices."""
-        return sum(request["method"] == "GET" and request["path"] == "/sim/v1/devices"
-                   for request in self.requests("/sim/v1/devices"))
+        """How often anyone asked for the list of modules."""
+        return sum(request["method"] == "GET" and request["path"] == MODULES for request in self.requests(MODULES))

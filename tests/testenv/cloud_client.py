@@ -12,7 +12,7 @@ import subprocess
 from urllib.parse import urlsplit
 
 from testenv.cluster import World
-from testenv.wait import check_equal, wait_for
+from testenv.wait import check_equal
 
 DEADLINE_S = 15
 SECRET = "correct-horse-battery-staple"
@@ -25,10 +25,6 @@ class Reply:
     @property
     def json(self):
         return json.loads(self.body)
-
-    @property
-    def code(self):
-        return self.json["error"]["code"]
 
 
 class CloudClient:
@@ -66,22 +62,18 @@ class CloudClient:
             return self.endpoints["admin"]
         return self.endpoints["regions"][region][family.replace("-", "_")]
 
-    def context(self, certificate=None):
-        context = ssl.create_default_context(cafile=self.endpoints["ca"])
-        if certificate:
-            context.load_cert_chain(*certificate)
-        return context
+    def context(self):
+        return ssl.create_default_context(cafile=self.endpoints["ca"])
 
-    def connect(self, family, region, certificate=None):
+    def connect(self, family, region):
         parts = urlsplit(self.url(family, region))
         if parts.scheme == "http":
             return http.client.HTTPConnection(parts.hostname, parts.port, timeout=DEADLINE_S)
         return http.client.HTTPSConnection(parts.hostname, parts.port, timeout=DEADLINE_S,
-                                           context=self.context(certificate))
+                                           context=self.context())
 
-    def call(self, family, method, path, body=None, headers=None, region="nam", certificate=None,
-             connection=None):
-        own = connection or self.connect(family, region, certificate)
+    def call(self, family, method, path, body=None, headers=None, region="nam", connection=None):
+        own = connection or self.connect(family, region)
         if isinstance(body, (dict, list)):
             body = json.dumps(body)
         own.request(method, path, body, headers or {})
@@ -119,40 +111,3 @@ class CloudClient:
 
     def summary(self):
         return self.admin("GET", "/sightings/summary").json
-
-    def make_key(self, name):
-        key = os.path.join(self.folder, name + ".key")
-        csr = subprocess.run(
-            ["openssl", "req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-             "-nodes", "-keyout", key, "-subj", "/CN=ignored"],
-            check=True, capture_output=True, text=True).stdout
-        return key, csr
-
-    def reg_token(self, region="nam", **more):
-        return self.admin("POST", "/registration-tokens", {"region": region} | more).json["token"]
-
-    def register(self, token, serial, csr, region="nam"):
-        return self.call("sse", "POST", "/sim/v1/devices:register",
-                         {"token": token, "csr": csr,
-                          "device": {"name": serial.lower(), "serial": serial, "model": "C100V",
-                                     "version": "15.0.0", "ip": "192.0.2.1"}}, region=region)
-
-    def registration(self, registration_id):
-        reply = self.call("sse", "GET", "/sim/v1/registrations/" + registration_id)
-        check_equal("registration " + registration_id, reply.status, 200)
-        return reply.json
-
-    def registered(self, registration_id):
-        return wait_for("registration", lambda: (
-            lambda r: r if r["status"] != "in_progress" else None)(self.registration(registration_id)))
-
-    def device(self, serial):
-        """Register a device; its id and certificate pair."""
-        key, csr = self.make_key(serial)
-        reply = self.register(self.reg_token(), serial, csr)
-        check_equal(f"register {serial}: {reply.body!r}", reply.status, 202)
-        done = self.registered(reply.json["registration_id"])
-        path = os.path.join(self.folder, serial + ".pem")
-        with open(path, "w", encoding="ascii") as file:
-            file.write(done["certificate"])
-        return done["device_id"], (path, key)

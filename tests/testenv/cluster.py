@@ -23,7 +23,7 @@ import time
 import traceback
 
 from testenv.catalogue import ROWS, is_transient
-from testenv.cloud import Cloud
+from testenv.cloud import RELAY_SCOPES, SCOPES, Cloud
 from testenv.releases import spelled_for
 from testenv.rpc import Lost, RpcClient, RpcError
 from testenv.wait import PATIENCE, POLL_S, Failure, check, wait_for
@@ -283,7 +283,6 @@ class Node:
             "peer_listen": f"{address}:{world.free_port(address)}",
             "visibility_url": region["visibility"],
             "ctia_url": region["private_intel"],
-            "sse_url": region["sse"],
             "cloud_ca_file": cloud.endpoints["ca"],
             "log_level": "debug",
             "election_timeout_ms": 500,  # Half of the default.
@@ -532,21 +531,34 @@ class Cluster:
             raise last
         return wait_for(f"{method} is answered", answered, deadline_s, PASSING)[0]
 
-    def add_credentials(self, through=None):
-        self.cloud.add_client(self.CLIENT_ID, self.PASSWORD)
+    def add_credentials(self, through=None, scopes=SCOPES):
+        self.cloud.add_client(self.CLIENT_ID, self.PASSWORD, scopes=scopes)
         node = through or self.leader()
         node.muster("credentials", "add", "main", "--client-id", self.CLIENT_ID, "--region", "AMERICAS",
                     "--password-file", "-", secret=self.PASSWORD)
         # Asked again if the leader changes meanwhile: the new one verifies them by itself, too.
         self.call("credentials.verify", {"name": "main"})
 
-    def register(self, through=None):
-        node = through or self.leader()
-        token = self.cloud.registration_token()
-        node.muster("registration", "enable", "AMERICAS")
-        node.muster("registration", "register", "--token-file", "-", secret=token)
+    def register(self):
+        """Records the leader's appliance as registered, and enables the export of all records."""
+        node = self.leader()
+        node.muster("registration", "enable", "AMERICAS", "--through", "appliance")
+        node.muster("registration", "register", "--appliance", node.serial, "--yes")
+        self.call("export.enable", {"all": True})
+
+    def enable_relay(self):
+        """Adds the API client, and chooses a relay that the simulated cloud never calls."""
+        self.add_credentials(scopes=RELAY_SCOPES)
+        self.cloud.post("/integration", {"silent_health": True})
+        self.leader().muster("registration", "enable", "AMERICAS", "--through", "relay",
+                             "--url", "https://relay.example")
+
+    def register_relay(self, machine=None):
+        """As register(), but the registrar does the work, and the registration can be handed over."""
+        self.enable_relay()
+        (machine or self.leader()).muster("registration", "register", "--yes")
         self.wait_registration("registered")
-        return node
+        self.call("export.enable", {"all": True})
 
     def registration(self):
         return self.call("registration.status")

@@ -7,6 +7,7 @@ import os
 import sys
 import urllib.request
 
+from testenv.cluster import Node
 from testenv.wait import wait_for
 
 PROGRAM = os.path.join(os.path.dirname(__file__), "..", "standins", "connectorsim", "connectorsim.py")
@@ -29,3 +30,16 @@ class Connector:
         request = urllib.request.Request(self.url + path, json.dumps(body).encode() if body else None, method=method)
         with urllib.request.urlopen(request, timeout=30) as reply:
             return json.loads(reply.read())
+
+
+class Neighbour(Node):
+    """A node with a connector program beside it."""
+
+    def __init__(self, world, name, cloud, **settings):
+        self.connector = Connector(world, name)
+        super().__init__(world, name, cloud, connector_url=self.connector.url, **settings)
+
+
+def registration_token():
+    """The simulated program takes any token once."""
+    return os.urandom(16).hex()

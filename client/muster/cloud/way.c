@@ -26,9 +26,10 @@ const struct way ways[WAY_COUNT] = {
          "Investigations in Cisco XDR will see senders, recipients, subjects, links and attachment "
          "names of matching mail, and the full URL of every matching web request, even while the "
          "export is off. `muster export omit` leaves some of them out."},
-    {"", "tests and demonstrations", "the simulated cloud, at `sse_url`",
-     "`muster registration deregister`", "the simulated cloud only",
-     "that Cisco XDR accepts the device", .consent = NULL},
+    {"", "nothing: this test method was only for a simulator",
+     "another method: `muster registration enable REGION`",
+     "`muster registration deregister --forget`", "the simulated cloud only", "nothing",
+     .consent = NULL},
 };
 
 const struct way *way_get(struct slice name)

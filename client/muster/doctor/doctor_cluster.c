@@ -144,17 +144,15 @@ static void describe_registration(struct doctor *doctor,
                                   const struct rpc_registration *registration)
 {
     const struct way *way = way_get(registration->through);
-    bool enabled = way->name != NULL && registration->region.size > 0;
+    bool enabled = way->name != NULL && way->name[0] != '\0' && registration->region.size > 0;
     const bool is_unverified = slice_is(registration->verified, "recorded");
     doctor_add(doctor, "registration", is_unverified ? DOCTOR_UNKNOWN : DOCTOR_OK, "ok",
                doctor_text(doctor, "%.*s%s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
                            is_unverified ? " (recorded, not verified)" : "",
                            registration->region.size > 0 ? ", " : "",
                            SLICE_ARG(registration->region), enabled ? ", through " : "",
-                           !enabled               ? ""
-                           : way->name[0] != '\0' ? way->name
-                                                  : "`sse_url`",
-                           enabled ? ", which was tested with " : "", enabled ? way->tried : ""),
+                           enabled ? way->name : "", enabled ? ", which was tested with " : "",
+                           enabled ? way->tried : ""),
                (struct slice){0});
 }
 

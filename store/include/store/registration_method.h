@@ -21,7 +21,8 @@ enum registration_method_id {
 
 struct registration_method {
     enum registration_method_id id;
-    /* The value of `--through`. The deprecated test protocol has the empty name. */
+    /* The value of `--through`. The test protocol has the empty name. It is found only in stores
+     * of earlier releases, and nothing can be registered with it. */
     const char *name;
     /* An appliance registers itself. muster calls nobody, and only records which one it is. */
     bool is_recorded;
@@ -29,7 +30,7 @@ struct registration_method {
     bool uses_connector;
     /* The registration is no device, but a module of an organisation, which Cisco XDR calls at a URL. */
     bool is_module;
-    /* muster itself is the device: it holds the key and the certificate, and calls `sse_url`. */
+    /* muster itself is the device: the state holds its key and its certificate. */
     bool has_device_key;
     /* muster takes a registration token from the portal. */
     bool needs_token;

@@ -3,7 +3,6 @@ add_library(cloudsim STATIC
     sim_cloud.c
     sim_admin.c
     sim_answer_ctia.c
-    sim_answer_device.c
     sim_answer_oauth.c
     sim_answer_sighting.c
     sim_auth.c
@@ -11,7 +10,6 @@ add_library(cloudsim STATIC
     sim_casebook.c
     sim_casebook_schema.c
     sim_conn.c
-    sim_device.c
     sim_distort.c
     sim_entity.c
     sim_family.c

@@ -143,68 +143,6 @@ void sim_admin_client(struct sim *sim, struct sim_request *request, struct sim_r
     json_decref(object);
 }
 
-/* Tokens that were never good are made up here and stored nowhere. */
-static bool make_bad_token(const char *kind, char text[SIM_REG_TOKEN_SIZE])
-{
-    bool malformed = strcmp(kind, "malformed") == 0;
-    if (!malformed && strcmp(kind, "unknown") != 0) {
-        return false;
-    }
-    (void)snprintf(text, SIM_REG_TOKEN_SIZE, "%016" PRIx64 "%016" PRIx64, random_u64(),
-                   random_u64());
-    if (malformed) {
-        text[7] = 'Z';
-    }
-    return true;
-}
-
-static void make_token(struct sim *sim, const char *kind, struct sim_reg_token *token,
-                       struct sim_reply *reply)
-{
-    char text[SIM_REG_TOKEN_SIZE];
-    if (!make_bad_token(kind, text)) {
-        token->used = strcmp(kind, "used") == 0;
-        if (strcmp(kind, "expired") == 0) {
-            token->expires_ms = sim_now_ms(sim);
-        } else if (!token->used && strcmp(kind, "valid") != 0) {
-            refuse(reply, 400, "kind is valid, expired, used, unknown or malformed");
-            return;
-        }
-        struct status status = sim_devices_add_token(&sim->devices, token, text);
-        if (failed(status)) {
-            refuse(reply, 400, status.message);
-            return;
-        }
-    }
-    sim_print(sim_reply_begin(reply, 200), "{\"token\":\"%s\"}", text);
-}
-
-void sim_admin_reg_token(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    const char *region = NULL;
-    const char *kind = "valid";
-    const char *org = "org-1";
-    uint64_t ttl_s = 3600;
-    const struct sim_field fields[] = {
-        {"region", SIM_FIELD_TEXT, true, 0, &region},
-        {"ttl_s", SIM_FIELD_U64, false, TIME_S_MAX, &ttl_s},
-        {"kind", SIM_FIELD_TEXT, false, 0, &kind},
-        {"org", SIM_FIELD_TEXT, false, SIM_NAME_SIZE - 1, &org},
-    };
-    json_t *object = READ_BODY(request, fields, reply);
-    if (object == NULL) {
-        return;
-    }
-    struct sim_reg_token token = {.expires_ms = sim_now_ms(sim) + ttl_s * 1000};
-    (void)snprintf(token.org, sizeof token.org, "%s", org);
-    if (sim_region_parse(region, &token.region)) {
-        make_token(sim, kind, &token, reply);
-    } else {
-        refuse(reply, 400, "region is nam or eu");
-    }
-    json_decref(object);
-}
-
 void sim_admin_advance(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
 {
     double s = 0;
@@ -332,7 +270,7 @@ void sim_admin_latency(struct sim *sim, struct sim_request *request, struct sim_
     }
     json_decref(object);
     if (!known) {
-        refuse(reply, 400, "family is visibility, private-intel or sse");
+        refuse(reply, 400, "family is visibility or private-intel");
         return;
     }
     done(reply);
@@ -354,23 +292,6 @@ void sim_admin_refresh(struct sim *sim, struct sim_request *request, struct sim_
     sim->refresh_waits = waits;
     done(reply);
     json_decref(object);
-}
-
-void sim_admin_registration(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    struct sim_devices *devices = &sim->devices;
-    const struct sim_field fields[] = {
-        {"delay_ms", SIM_FIELD_U64, false, LATENCY_MS_MAX, &devices->delay_ms},
-        {"deregistration_delay_ms", SIM_FIELD_U64, false, LATENCY_MS_MAX,
-         &devices->deregistration_delay_ms},
-        {"certificate_days", SIM_FIELD_U64, false, 3650, &devices->certificate_days},
-        {"certificate_s", SIM_FIELD_U64, false, 86400, &devices->certificate_s},
-    };
-    json_t *object = READ_BODY(request, fields, reply);
-    if (object != NULL) {
-        done(reply);
-        json_decref(object);
-    }
 }
 
 void sim_admin_fault(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
@@ -405,57 +326,4 @@ void sim_admin_fault_delete(struct sim *sim, struct sim_request *request, struct
         return;
     }
     done(reply);
-}
-
-/* What an administrator does to a device in the portal. */
-static void move_device(struct sim *sim, const struct sim_request *request,
-                        enum sim_device_state next, struct sim_reply *reply)
-{
-    struct sim_device *device = sim_devices_by_id(&sim->devices, request->capture);
-    if (device == NULL) {
-        refuse(reply, 404, "no such device");
-    } else if (!sim_device_become(device, next)) {
-        sim_reply_code(reply, 409, "wrong_state", sim_device_state_name(device->state));
-    } else {
-        done(reply);
-    }
-}
-
-void sim_admin_device_delete(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    move_device(sim, request, SIM_DEVICE_GONE, reply);
-}
-
-void sim_admin_device_suspend(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    move_device(sim, request, SIM_DEVICE_SUSPENDED, reply);
-}
-
-void sim_admin_device_resume(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    move_device(sim, request, SIM_DEVICE_REGISTERED, reply);
-}
-
-void sim_admin_device_revoke(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    struct sim_device *device = sim_devices_by_id(&sim->devices, request->capture);
-    if (device == NULL) {
-        refuse(reply, 404, "no such device");
-        return;
-    }
-    device->revoked = true;
-    done(reply);
-}
-
-void sim_admin_tenant(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    bool disabled = false;
-    const struct sim_field fields[] = {{"disabled", SIM_FIELD_BOOL, true, 0, &disabled}};
-    json_t *object = READ_BODY(request, fields, reply);
-    if (object == NULL) {
-        return;
-    }
-    sim_devices_disable(&sim->devices, request->capture, disabled);
-    done(reply);
-    json_decref(object);
 }

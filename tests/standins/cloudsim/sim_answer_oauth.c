@@ -86,7 +86,7 @@ static void check_client(struct sim *sim, struct sim_request *request, const cha
     }
     uint64_t retry_after_s;
     if (!sim_quota_take(sim_quota_of(sim, client->org), sim_now_ms(sim), &retry_after_s)) {
-        sim_reply_rate_limit(reply, SIM_VISIBILITY, "seconds", retry_after_s);
+        sim_reply_rate_limit(reply, "seconds", retry_after_s);
         return;
     }
     if (strcmp(client->password_digest, digest) != 0) {

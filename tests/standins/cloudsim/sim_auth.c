@@ -1,5 +1,5 @@
 /*
- * Who is asking: bearers with their scopes and quota, devices with their certificates.
+ * Who is asking: bearers with their scopes and quota.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,12 +11,10 @@
 #include "sim_route.h"
 #include "sim_scope.h"
 
-/* The words that a family has for one failure. */
 static void deny(const struct sim_request *request, struct sim_reply *reply, const char *error,
-                 const char *sse_error, const char *description)
+                 const char *description)
 {
-    sim_reply_denied(reply, request->family, 401, request->family == SIM_SSE ? sse_error : error,
-                     description);
+    sim_reply_denied(reply, request->family, 401, error, description);
 }
 
 static void deny_expired(const struct sim *sim, const struct sim_request *request,
@@ -27,7 +25,7 @@ static void deny_expired(const struct sim *sim, const struct sim_request *reques
     (void)snprintf(text, sizeof text, "(%s) This JWT max lifetime has expired since %" PRIu64 "s",
                    token->jti, ago_s);
     deny(request, reply, request->family == SIM_PRIVATE_INTEL ? "jwt_expired" : "invalid_jwt",
-         "bearer_expired", text);
+         text);
 }
 
 /* No token, and one that is not good. A token of the other region is one whose key is not known here (INFERRED). */
@@ -35,20 +33,18 @@ static bool check_token(const struct sim *sim, struct sim_request *request, stru
 {
     struct slice authorization = sim_http_header(request->http, "authorization");
     if (authorization.size == 0) {
-        deny(request, reply, "invalid_request", "authentication_required",
-             "No JWT found in HTTP Authorization header");
+        deny(request, reply, "invalid_request", "No JWT found in HTTP Authorization header");
         return false;
     }
     const struct sim_token *token = sim_oauth_find(&sim->oauth, authorization);
     if (token == NULL || token->state == SIM_TOKEN_BAD_SIGNATURE ||
         token->region != request->region) {
-        deny(request, reply, "jwt_invalid_signature", "bearer_invalid",
-             "The JWT signature is invalid");
+        deny(request, reply, "jwt_invalid_signature", "The JWT signature is invalid");
         return false;
     }
     (void)snprintf(request->record.client, sizeof request->record.client, "%s", token->client_id);
     if (token->state == SIM_TOKEN_REVOKED) {
-        deny(request, reply, "jwt_revoked", "bearer_revoked", "The JWT has been revoked");
+        deny(request, reply, "jwt_revoked", "The JWT has been revoked");
         return false;
     }
     if (token->expires_ms <= sim_now_ms(sim)) {
@@ -74,7 +70,7 @@ static bool check_quota(struct sim *sim, const struct sim_request *request, stru
         sim_reply_header(reply, "X-RateLimit-GROUP-Limit", "%zu", quota->limit);
     }
     if (!taken) {
-        sim_reply_rate_limit(reply, request->family, "seconds", retry_after_s);
+        sim_reply_rate_limit(reply, "seconds", retry_after_s);
     }
     return taken;
 }
@@ -122,67 +118,6 @@ static bool check_scope(const struct sim_route_row *row, const struct sim_reques
     return false;
 }
 
-static bool deny_device(struct sim_reply *reply, int status, const char *code, const char *message)
-{
-    sim_reply_code(reply, status, code, message);
-    return false;
-}
-
-/* The certificate proves a device: it is ours, and one of its last two. */
-static bool check_certificate(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    if (request->certificate == NULL) {
-        return deny_device(reply, 401, "certificate_required", "no client certificate was sent");
-    }
-    char digest[SIM_DIGEST_TEXT_SIZE];
-    sim_digest_certificate(request->certificate, digest);
-    struct sim_device *device = sim_devices_by_certificate(&sim->devices, digest);
-    bool current = device != NULL && strcmp(device->certificate.digest, digest) == 0;
-    bool previous = device != NULL && strcmp(device->previous.digest, digest) == 0;
-    if (device == NULL || device->region != request->region || (!current && !previous)) {
-        return deny_device(reply, 401, "certificate_unknown",
-                           "this certificate was not issued here, or was replaced");
-    }
-    (void)snprintf(request->record.device, sizeof request->record.device, "%s", device->id);
-    (void)snprintf(request->record.credential, sizeof request->record.credential, "%s", digest);
-    if (device->revoked) {
-        return deny_device(reply, 401, "certificate_revoked", "this certificate was revoked");
-    }
-    uint64_t not_after_ms =
-        current ? device->certificate.not_after_ms : device->previous.not_after_ms;
-    if (not_after_ms <= sim_now_ms(sim)) {
-        return deny_device(reply, 401, "certificate_expired",
-                           "this certificate has expired; register again");
-    }
-    request->device = device;
-    return true;
-}
-
-static bool check_device(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    if (!check_certificate(sim, request, reply)) {
-        return false;
-    }
-    if (strcmp(request->device->id, request->capture) != 0) {
-        return deny_device(reply, 403, "wrong_device", "this certificate is another device's");
-    }
-    return true;
-}
-
-static bool check_either(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    if (sim_http_header(request->http, "authorization").size > 0 || request->certificate == NULL) {
-        return check_token(sim, request, reply);
-    }
-    if (!check_certificate(sim, request, reply)) {
-        return false;
-    }
-    if (request->device->state == SIM_DEVICE_GONE) {
-        return deny_device(reply, 401, "certificate_unknown", "this device is gone");
-    }
-    return true;
-}
-
 bool sim_authenticate(struct sim *sim, const struct sim_route_row *row, struct sim_request *request,
                       struct sim_reply *reply)
 {
@@ -191,8 +126,6 @@ bool sim_authenticate(struct sim *sim, const struct sim_route_row *row, struct s
     case SIM_AUTH_BEARER:
         return check_token(sim, request, reply) && check_quota(sim, request, reply) &&
                check_scope(row, request, reply);
-    case SIM_AUTH_DEVICE: return check_device(sim, request, reply);
-    case SIM_AUTH_EITHER: return check_either(sim, request, reply);
     }
     return false;
 }

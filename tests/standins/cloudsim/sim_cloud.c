@@ -28,8 +28,7 @@ struct status sim_init(struct sim *sim)
     sim_bundle_init(&sim->bundle);
     sim_faults_init(&sim->faults);
     sim_exporters_init(&sim->exporters);
-    struct status status = sim_oauth_init(&sim->oauth);
-    return failed(status) ? status : sim_devices_init(&sim->devices);
+    return sim_oauth_init(&sim->oauth);
 }
 
 void sim_release(struct sim *sim)
@@ -43,7 +42,6 @@ void sim_release(struct sim *sim)
     sim_sightings_release(&sim->sightings);
     sim_bundle_release(&sim->bundle);
     sim_casebooks_release(&sim->casebooks);
-    sim_devices_release(&sim->devices);
     sim_faults_release(&sim->faults);
     sim_records_release(&sim->records);
     sim_exporters_release(&sim->exporters);
@@ -134,7 +132,6 @@ static void serve_cloud(struct sim *sim, struct sim_request *request, struct sim
     const struct sim_http *http = request->http;
     uint64_t started_us = monotonic_us();
     begin_record(sim, request);
-    sim_devices_tick(&sim->devices, sim_now_ms(sim));
     request->fault = sim_faults_on_request(&sim->faults, request->family, request->region,
                                            http->method, http->path);
     reply->now_ms = sim_now_ms(sim);
@@ -155,7 +152,6 @@ static void serve_cloud(struct sim *sim, struct sim_request *request, struct sim
 void sim_serve(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
 {
     if (request->family == SIM_ADMIN) {
-        sim_devices_tick(&sim->devices, sim_now_ms(sim));
         sim_route(sim, request, reply);
         return;
     }

@@ -11,7 +11,6 @@
 
 #include "sim_bundle.h"
 #include "sim_casebook.h"
-#include "sim_device.h"
 #include "sim_family.h"
 #include "sim_fault.h"
 #include "sim_http.h"
@@ -36,7 +35,6 @@ struct sim {
     struct sim_sightings sightings;
     struct sim_bundle bundle; /* The one at hand. */
     struct sim_casebooks casebooks;
-    struct sim_devices devices;
     struct sim_faults faults;
     struct sim_instances instances;
     struct sim_records records;
@@ -73,12 +71,10 @@ struct sim_request {
     enum sim_family family;
     enum sim_region region;
     uint16_t remote_port;
-    X509 *certificate; /* Of the client, or NULL. Not verified yet. */
     const struct sim_http *http;
 
     const struct sim_fault *fault;  /* That fires for it, or NULL. */
     const struct sim_token *token;  /* After authentication by bearer. */
-    struct sim_device *device;      /* ... or by certificate. */
     char capture[SIM_CAPTURE_SIZE]; /* What {} in the route stood for. */
     struct sim_record record;
 };

@@ -104,7 +104,6 @@ static void serve(struct sim_conn *conn)
         .region = conn->listener->region,
         .remote_port = conn->remote_port,
         .http = &conn->http,
-        .certificate = conn->ssl == NULL ? NULL : SSL_get0_peer_certificate(conn->ssl),
     };
     sim_serve(conn->listener->loop->sim, &request, &conn->reply);
     conn->keep_alive = conn->http.keep_alive && !conn->reply.close;

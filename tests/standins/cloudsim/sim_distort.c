@@ -35,7 +35,7 @@ bool sim_distort_before(const struct sim_fault *fault, enum sim_family family,
     switch (fault->action) {
     case SIM_FAULT_STATUS: make_status(fault, family, reply); return true;
     case SIM_FAULT_RATE_LIMIT:
-        sim_reply_rate_limit(reply, family, fault->variant, fault->seconds);
+        sim_reply_rate_limit(reply, fault->variant, fault->seconds);
         return true;
     case SIM_FAULT_UNAUTHORIZED:
         sim_reply_denied(reply, family, 401, fault->error, "The token is not accepted");
@@ -55,8 +55,6 @@ bool sim_distort_before(const struct sim_fault *fault, enum sim_family family,
     case SIM_FAULT_CHUNKED:
     case SIM_FAULT_LARGE_BODY:
     case SIM_FAULT_ENTITY_ERROR:
-    case SIM_FAULT_STUCK:
-    case SIM_FAULT_REGISTRATION_FAILED:
     case SIM_FAULT_ACTION_COUNT: break;
     }
     return false;
@@ -146,8 +144,6 @@ void sim_distort_after(const struct sim_fault *fault, struct sim_reply *reply)
     case SIM_FAULT_TLS_FAILURE:
     case SIM_FAULT_WRONG_CERTIFICATE:
     case SIM_FAULT_ENTITY_ERROR:
-    case SIM_FAULT_STUCK:
-    case SIM_FAULT_REGISTRATION_FAILED:
     case SIM_FAULT_ACTION_COUNT: break;
     }
 }

@@ -13,7 +13,6 @@
 static const char *const family_names[SIM_FAMILY_COUNT] = {
     [SIM_VISIBILITY] = "visibility",
     [SIM_PRIVATE_INTEL] = "private-intel",
-    [SIM_SSE] = "sse",
     [SIM_ADMIN] = "admin",
 };
 
@@ -22,7 +21,6 @@ static const char *const region_names[SIM_REGION_COUNT] = {[SIM_NAM] = "nam", [S
 static const char *const hosts[SIM_ADMIN][SIM_REGION_COUNT] = {
     [SIM_VISIBILITY] = {"visibility.amp.cisco.com", "visibility.eu.amp.cisco.com"},
     [SIM_PRIVATE_INTEL] = {"private.intel.amp.cisco.com", "private.intel.eu.amp.cisco.com"},
-    [SIM_SSE] = {"api-sse.cisco.com", "api.eu.sse.itd.cisco.com"},
 };
 
 const char *sim_family_name(enum sim_family family)

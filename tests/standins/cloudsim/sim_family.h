@@ -11,7 +11,6 @@
 enum sim_family {
     SIM_VISIBILITY,
     SIM_PRIVATE_INTEL,
-    SIM_SSE,
     SIM_ADMIN, /* Ours: control and assertions, never a part of the cloud. */
     SIM_FAMILY_COUNT,
 };

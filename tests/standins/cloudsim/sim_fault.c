@@ -35,8 +35,6 @@ static const char *const names[SIM_FAULT_ACTION_COUNT] = {
     [SIM_FAULT_CHUNKED] = "chunked",
     [SIM_FAULT_LARGE_BODY] = "large_body",
     [SIM_FAULT_ENTITY_ERROR] = "entity_error",
-    [SIM_FAULT_STUCK] = "stuck",
-    [SIM_FAULT_REGISTRATION_FAILED] = "registration_failed",
 };
 
 const char *sim_fault_name(enum sim_fault_action action)
@@ -116,11 +114,7 @@ static struct status check_words(const struct sim_fault *fault)
 /* Actions that mean something for one route only apply to that route. */
 static const char *default_path(enum sim_fault_action action)
 {
-    if (action == SIM_FAULT_ENTITY_ERROR) {
-        return "/ctia/bundle/import";
-    }
-    bool registers = action == SIM_FAULT_STUCK || action == SIM_FAULT_REGISTRATION_FAILED;
-    return registers ? "/sim/v1/devices:register" : "";
+    return action == SIM_FAULT_ENTITY_ERROR ? "/ctia/bundle/import" : "";
 }
 
 static struct status take_texts(struct sim_fault *fault, const struct texts *texts)
@@ -131,7 +125,7 @@ static struct status take_texts(struct sim_fault *fault, const struct texts *tex
     fault->region = -1;
     if (texts->family != NULL) {
         if (!sim_family_parse(texts->family, &family)) {
-            return fail(STATUS_INVALID, "family is visibility, private-intel or sse");
+            return fail(STATUS_INVALID, "family is visibility or private-intel");
         }
         fault->family = (int)family;
     }

@@ -364,7 +364,7 @@ void sim_answer_instance_health(struct sim *sim, struct sim_request *request,
     const json_t *instance = find(sim, request, reply);
     if (instance != NULL) {
         json_t *errors = json_array();
-        json_t *health = health_of(instance, errors);
+        json_t *health = sim->instances.silent_health ? NULL : health_of(instance, errors);
         say_envelope(reply, health, errors);
     }
 }
@@ -382,6 +382,7 @@ void sim_admin_integration(struct sim *sim, struct sim_request *request, struct 
         {"listed_late", SIM_FIELD_BOOL, false, 0, &instances->listed_late},
         {"refuse_settings", SIM_FIELD_BOOL, false, 0, &instances->refuse_settings},
         {"refuse_tiles", SIM_FIELD_BOOL, false, 0, &instances->refuse_tiles},
+        {"silent_health", SIM_FIELD_BOOL, false, 0, &instances->silent_health},
     };
     json_t *body = sim_json_object(request->http->body);
     struct status status =

@@ -21,6 +21,7 @@ struct sim_instances {
     bool listed_late;
     bool refuse_settings;
     bool refuse_tiles;
+    bool silent_health;
 };
 
 void sim_instances_release(struct sim_instances *instances);

@@ -1,5 +1,5 @@
 /*
- * Small JSON: reading the objects that the admin and device routes take, against a table of
+ * Small JSON: reading the objects that the admin routes take, against a table of
  * fields, and writing replies.
  *
  * SPDX-License-Identifier: Apache-2.0

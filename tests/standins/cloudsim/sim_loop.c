@@ -128,16 +128,7 @@ static void on_connection(struct sim_source *source)
     }
 }
 
-/* Ask for a certificate, never fail because of one: the routes answer for it. */
-static int accept_any(int preverified, X509_STORE_CTX *store)
-{
-    (void)preverified;
-    (void)store;
-    return 1;
-}
-
-static SSL_CTX *make_context(const struct sim_ca *ca, const char *common_name, const char *names,
-                             bool asks)
+static SSL_CTX *make_context(const struct sim_ca *ca, const char *common_name, const char *names)
 {
     int64_t now_s = (int64_t)time(NULL);
     struct sim_subject subject = {
@@ -163,11 +154,6 @@ static SSL_CTX *make_context(const struct sim_ca *ca, const char *common_name, c
     (void)SSL_CTX_set_mode(tls,
                            SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     SSL_CTX_set_read_ahead(tls, 1);
-    if (asks) {
-        static const unsigned char session_context[] = "cloudsim";
-        (void)SSL_CTX_set_session_id_context(tls, session_context, sizeof session_context - 1);
-        SSL_CTX_set_verify(tls, SSL_VERIFY_PEER, accept_any);
-    }
     return tls;
 }
 
@@ -177,9 +163,8 @@ static struct status set_up_tls(struct sim_listener *listener, const struct sim_
     char names[256];
     const char *host = sim_family_host(listener->family, listener->region);
     (void)snprintf(names, sizeof names, "DNS:%s,DNS:localhost,IP:127.0.0.1,IP:%s", host, address);
-    bool asks = listener->family == SIM_SSE;
-    listener->tls = make_context(ca, host, names, asks);
-    listener->wrong_tls = make_context(ca, "wrong.example.com", "DNS:wrong.example.com", asks);
+    listener->tls = make_context(ca, host, names);
+    listener->wrong_tls = make_context(ca, "wrong.example.com", "DNS:wrong.example.com");
     return listener->tls == NULL || listener->wrong_tls == NULL
                ? fail(STATUS_IO, "make the certificates of %s: OpenSSL refused", host)
                : OK;

@@ -11,7 +11,7 @@
 #include "sim_cloud.h"
 
 #define SIM_CONNECTIONS_MAX 4096
-#define SIM_LISTENERS_MAX 7
+#define SIM_LISTENERS_MAX 5
 
 /* What epoll points to: the first member of everything that waits for events. */
 struct sim_source {

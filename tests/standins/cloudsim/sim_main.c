@@ -99,7 +99,7 @@ static struct status read_clients(struct sim *sim, const char *path)
     return failed(status) ? wrap(status, "%s", path) : OK;
 }
 
-/* Admin, then nam visibility, private-intel, sse, then eu: README.md promises this order. */
+/* Admin, then nam visibility, private-intel, then eu: README.md promises this order. */
 static struct status listen_all(struct sim_loop *loop, const struct options *options,
                                 const struct sim_ca *ca)
 {
@@ -119,7 +119,7 @@ static void write_endpoints(const struct sim_loop *loop, const struct options *o
                             struct buffer *out)
 {
     static const char *const keys[] = {
-        [SIM_VISIBILITY] = "visibility", [SIM_PRIVATE_INTEL] = "private_intel", [SIM_SSE] = "sse"};
+        [SIM_VISIBILITY] = "visibility", [SIM_PRIVATE_INTEL] = "private_intel"};
     char ca[PATH_SIZE];
     (void)snprintf(ca, sizeof ca, "%s/ca.pem", options->directory);
     sim_print(out, "{\"pid\":%ld,\"ca\":", (long)getpid());

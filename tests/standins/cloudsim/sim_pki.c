@@ -20,8 +20,6 @@
 
 #define CA_LIFE_S ((int64_t)10 * 365 * 86400)
 #define CLOCK_SKEW_S 300 /* Certificates begin a little earlier than now. */
-#define RSA_BITS_MIN 2048
-#define EC_BITS_MIN 256
 
 static struct status fail_crypto(const char *what)
 {
@@ -72,7 +70,7 @@ static bool finish(X509 *certificate, X509 *issuer, EVP_PKEY *issuer_key)
            X509_sign(certificate, issuer_key, EVP_sha256()) > 0;
 }
 
-struct status sim_ca_make(struct sim_ca *ca, const char *common_name)
+static struct status sim_ca_make(struct sim_ca *ca, const char *common_name)
 {
     int64_t now_s = (int64_t)time(NULL);
     struct sim_subject subject = {
@@ -182,74 +180,4 @@ void sim_digest(struct slice bytes, char out[SIM_DIGEST_TEXT_SIZE])
     unsigned char digest[SHA256_DIGEST_LENGTH];
     SHA256(bytes.data == NULL ? (const unsigned char *)"" : bytes.data, bytes.size, digest);
     hex_encode((struct slice){.data = digest, .size = sizeof digest}, out);
-}
-
-void sim_digest_certificate(X509 *certificate, char out[SIM_DIGEST_TEXT_SIZE])
-{
-    unsigned char *der = NULL;
-    int size = i2d_X509(certificate, &der);
-    sim_need(size > 0);
-    sim_digest((struct slice){.data = der, .size = (size_t)size}, out);
-    OPENSSL_free(der);
-}
-
-void sim_digest_key(EVP_PKEY *key, char out[SIM_DIGEST_TEXT_SIZE])
-{
-    unsigned char *der = NULL;
-    int size = i2d_PUBKEY(key, &der);
-    sim_need(size > 0);
-    sim_digest((struct slice){.data = der, .size = (size_t)size}, out);
-    OPENSSL_free(der);
-}
-
-static struct status check_request(X509_REQ *request, EVP_PKEY *key)
-{
-    if (key == NULL || X509_REQ_verify(request, key) != 1) {
-        return fail(STATUS_INVALID, "the signing request's own signature is wrong");
-    }
-    int kind = EVP_PKEY_base_id(key);
-    int bits = EVP_PKEY_bits(key);
-    if (!(kind == EVP_PKEY_RSA && bits >= RSA_BITS_MIN) &&
-        !(kind == EVP_PKEY_EC && bits >= EC_BITS_MIN)) {
-        return fail(STATUS_INVALID, "the key must be EC of 256 or RSA of 2048 bits or more");
-    }
-    return OK;
-}
-
-struct status sim_csr_read(const char *pem, EVP_PKEY **out_key, char digest[SIM_DIGEST_TEXT_SIZE])
-{
-    BIO *bio = BIO_new_mem_buf(pem, -1);
-    X509_REQ *request = bio == NULL ? NULL : PEM_read_bio_X509_REQ(bio, NULL, NULL, NULL);
-    BIO_free(bio);
-    if (request == NULL) {
-        return fail(STATUS_INVALID, "not a certificate signing request in PEM");
-    }
-    EVP_PKEY *key = X509_REQ_get_pubkey(request);
-    struct status status = check_request(request, key);
-    unsigned char *der = NULL;
-    int size = i2d_X509_REQ(request, &der);
-    sim_need(size > 0);
-    sim_digest((struct slice){.data = der, .size = (size_t)size}, digest);
-    OPENSSL_free(der);
-    X509_REQ_free(request);
-    if (failed(status)) {
-        EVP_PKEY_free(key);
-        return status;
-    }
-    *out_key = key;
-    return OK;
-}
-
-struct status sim_certificate_pem(X509 *certificate, struct buffer *out)
-{
-    BIO *bio = BIO_new(BIO_s_mem());
-    char *data = NULL;
-    if (bio == NULL || PEM_write_bio_X509(bio, certificate) != 1) {
-        BIO_free(bio);
-        return fail_crypto("write a certificate");
-    }
-    long size = BIO_get_mem_data(bio, &data);
-    sim_need(buffer_try_append(out, data, (size_t)size));
-    BIO_free(bio);
-    return OK;
 }

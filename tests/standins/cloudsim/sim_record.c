@@ -47,7 +47,6 @@ static void write_record(const struct sim_record *record, struct buffer *out)
     write_name(out, "query", record->query);
     sim_print(out, ",\"status\":%d", record->status);
     write_name(out, "client", record->client);
-    write_name(out, "device", record->device);
     write_name(out, "user_agent", record->user_agent);
     sim_print(out, ",\"remote_port\":%u,\"body_size\":%" PRIu64 ",\"duration_us\":%" PRIu64,
               record->remote_port, record->body_size, record->duration_us);

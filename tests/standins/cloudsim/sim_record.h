@@ -26,7 +26,6 @@ struct sim_record {
     char path[160];
     char query[160];
     char client[SIM_NAME_SIZE];
-    char device[64];
     char user_agent[SIM_AGENT_SIZE];
     char credential[SIM_DIGEST_TEXT_SIZE];
     const char *fault; /* The name of the action, or NULL. */

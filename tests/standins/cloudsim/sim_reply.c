@@ -111,7 +111,7 @@ void sim_reply_code(struct sim_reply *reply, int status, const char *code, const
 void sim_reply_denied(struct sim_reply *reply, enum sim_family family, int status,
                       const char *error, const char *description)
 {
-    if (family == SIM_SSE || family == SIM_ADMIN) {
+    if (family == SIM_ADMIN) {
         sim_reply_code(reply, status, error, description);
         return;
     }
@@ -162,12 +162,9 @@ static const char *http_date(uint64_t at_ms, char out[HTTP_DATE_SIZE])
     return out;
 }
 
-void sim_reply_rate_limit(struct sim_reply *reply, enum sim_family family, const char *variant,
-                          uint64_t retry_after_s)
+void sim_reply_rate_limit(struct sim_reply *reply, const char *variant, uint64_t retry_after_s)
 {
-    if (family == SIM_SSE) {
-        sim_reply_code(reply, 429, "too_many_requests", "too many requests; wait as told");
-    } else if (strcmp(variant, "message") == 0) {
+    if (strcmp(variant, "message") == 0) {
         sim_reply_text(reply, 429, "application/json", "{\"message\": \"Too many requests\"}");
     } else {
         sim_reply_text(reply, 429, "application/json", "{\"error\": \"Too Many Requests\"}");

@@ -49,7 +49,7 @@ void sim_reply_header(struct sim_reply *reply, const char *name, const char *for
 /* An HTML page, as load balancers and unknown paths give. */
 void sim_reply_html(struct sim_reply *reply, int status);
 
-/* {"error":{"code","message"}}: devices and admin. */
+/* {"error":{"code","message"}}, for the admin listener. */
 void sim_reply_code(struct sim_reply *reply, int status, const char *code, const char *message);
 
 /* {"error","error_description",...}: what `family` answers to a failed authentication. */
@@ -60,8 +60,7 @@ void sim_reply_denied(struct sim_reply *reply, enum sim_family family, int statu
 void sim_reply_internal(struct sim_reply *reply, enum sim_family family, int status);
 
 /* 429. `variant`: "seconds", "seconds_s", "date", "none", "message". */
-void sim_reply_rate_limit(struct sim_reply *reply, enum sim_family family, const char *variant,
-                          uint64_t retry_after_s);
+void sim_reply_rate_limit(struct sim_reply *reply, const char *variant, uint64_t retry_after_s);
 
 /* The first line and the headers, ready to send. */
 void sim_reply_head(const struct sim_reply *reply, bool keep_alive, struct buffer *out);

@@ -23,40 +23,6 @@ static uint64_t number_of(const struct sim_request *request, const char *name, u
     return strtoull(text, NULL, 10);
 }
 
-static uint64_t registrations_of(const struct sim *sim, const struct sim_device *device)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < sim->devices.count; i++) {
-        count += strcmp(sim->devices.list[i]->serial, device->serial) == 0;
-    }
-    return count;
-}
-
-void sim_report_devices(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
-{
-    (void)request;
-    struct buffer *body = sim_reply_begin(reply, 200);
-    sim_print(body, "{\"devices\":[");
-    for (size_t i = 0; i < sim->devices.count; i++) {
-        const struct sim_device *device = sim->devices.list[i];
-        sim_print(body,
-                  "%s{\"device_id\":\"%s\",\"registration_id\":\"%s\",\"state\":\"%s\","
-                  "\"region\":\"%s\",\"revoked\":%s,\"registrations\":%" PRIu64
-                  ",\"heartbeats\":%" PRIu64 ",\"renewals\":%" PRIu64 ",\"name\":",
-                  i > 0 ? "," : "", device->id, device->registration_id,
-                  sim_device_state_name(device->state), sim_region_name(device->region),
-                  device->revoked ? "true" : "false", registrations_of(sim, device),
-                  device->heartbeats, device->renewals);
-        sim_json_text(body, device->name);
-        sim_print(body, ",\"serial\":");
-        sim_json_text(body, device->serial);
-        sim_print(body, ",\"tenant\":");
-        sim_json_text(body, device->org);
-        sim_print(body, "}");
-    }
-    sim_print(body, "]}");
-}
-
 void sim_report_requests(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
 {
     char path[160] = "";

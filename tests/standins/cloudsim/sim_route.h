@@ -11,8 +11,6 @@
 enum sim_auth {
     SIM_AUTH_NONE,
     SIM_AUTH_BEARER, /* And the row's scope, and the quota. */
-    SIM_AUTH_DEVICE, /* A certificate of the device that the path names. */
-    SIM_AUTH_EITHER, /* Any certificate of a device, or any bearer; no scope, no quota. */
 };
 
 typedef void sim_answer(struct sim *sim, struct sim_request *request, struct sim_reply *reply);
@@ -57,15 +55,11 @@ sim_answer sim_answer_instances, sim_answer_instance_new, sim_answer_instance,
     sim_admin_instances, sim_admin_instance_change, sim_admin_instance_observe,
     sim_admin_instance_ask, sim_answer_type_patch, sim_answer_health, sim_answer_dashboard,
     sim_answer_sighting_search;
-sim_answer sim_answer_register, sim_answer_registration, sim_answer_device, sim_answer_heartbeat,
-    sim_answer_device_delete, sim_answer_renew, sim_answer_device_list;
-sim_answer sim_admin_health, sim_admin_client, sim_admin_reg_token, sim_admin_advance,
-    sim_admin_quota, sim_admin_lifetime, sim_admin_revoke, sim_admin_latency, sim_admin_refresh,
-    sim_admin_registration, sim_admin_fault, sim_admin_faults, sim_admin_faults_delete,
-    sim_admin_fault_delete, sim_admin_device_delete, sim_admin_device_suspend,
-    sim_admin_device_resume, sim_admin_device_revoke, sim_admin_tenant;
-sim_answer sim_report_devices, sim_report_requests, sim_report_summary, sim_report_external_ids,
-    sim_report_last, sim_report_exporters;
+sim_answer sim_admin_health, sim_admin_client, sim_admin_advance, sim_admin_quota,
+    sim_admin_lifetime, sim_admin_revoke, sim_admin_latency, sim_admin_refresh, sim_admin_fault,
+    sim_admin_faults, sim_admin_faults_delete, sim_admin_fault_delete;
+sim_answer sim_report_requests, sim_report_summary, sim_report_external_ids, sim_report_last,
+    sim_report_exporters;
 
 /* Add the clients of a JSON array, as --clients gives it. */
 MUST_USE struct status sim_admin_clients(struct sim *sim, struct slice json);

@@ -44,7 +44,7 @@ static void check_delivered(struct world *world, uint64_t dead_letters)
     CHECK_U64(world_summary(world, "without_external_id"), 0);
 }
 
-static void test_registers_and_exports(void **state)
+static void test_exports(void **state)
 {
     struct world *world = *state;
 
@@ -435,57 +435,6 @@ static void test_renewal_fails(void **state)
 
 /* ---- Registration ---- */
 
-static bool has_failed(struct world *world)
-{
-    return world_registration_state(world) == REGISTRATION_FAILED;
-}
-
-static void test_tokens_that_are_refused(void **state)
-{
-    static const struct {
-        const char *kind;
-        const char *code;
-    } rows[] = {
-        {"expired", "token_expired"},
-        {"used", "token_used"},
-        {"unknown", "token_invalid"},
-        {"malformed", "token_malformed"},
-    };
-    struct world *world = *state;
-
-    world_lead(world);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct arena arena = {0};
-        struct registration_view view;
-        char token[64];
-        check_row(rows[i].kind);
-        world_token(world, rows[i].kind, token);
-        world_register(world, token);
-        world_until(world, has_failed, rows[i].kind);
-        CHECK_OK(store_registration(world->store, &arena, &view));
-        CHECK_SLICE(view.error_code, slice_of(rows[i].code));
-        CHECK(view.error.size > 0 && view.sealed_token.size == 0);
-        arena_release(&arena);
-    }
-}
-
-static void test_lost_replies_of_a_registration(void **state)
-{
-    struct world *world = *state;
-
-    world_fault(world, "{\"family\":\"sse\",\"path\":\"/sim/v1/devices:register\",\"count\":2,"
-                       "\"action\":\"close_after_apply\"}");
-    world_fault(world, "{\"family\":\"sse\",\"path\":\"/sim/v1/registrations/\",\"count\":1,"
-                       "\"action\":\"status\",\"status\":502,\"body\":\"html\"}");
-    world_enrol(world);
-    json_t *devices = world_admin(world, "GET", "/devices", NULL);
-    const json_t *list = json_object_get(devices, "devices");
-    CHECK_U64(json_array_size(list), 1);
-    CHECK_U64(
-        (uint64_t)json_integer_value(json_object_get(json_array_get(list, 0), "registrations")), 1);
-    json_decref(devices);
-}
-
 struct looked_up {
     bool done;
     enum cloud_check answer;
@@ -493,11 +442,9 @@ struct looked_up {
 
 static struct looked_up looked_up;
 
-static void on_looked_up(void *argument, enum cloud_check answer, struct slice device_id,
-                         struct status reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
 {
     struct looked_up *out = argument;
-    (void)device_id;
     (void)reason;
     *out = (struct looked_up){true, answer};
 }
@@ -528,35 +475,27 @@ static enum cloud_check look_up(struct world *world, const char *serial)
     return answer;
 }
 
-static bool is_enabled(struct world *world)
-{
-    return world_registration_state(world) == REGISTRATION_ENABLED;
-}
-
-static void test_lookup_and_deregistration(void **state)
+static void test_lookup(void **state)
 {
     struct world *world = *state;
-    struct command deregister = {
-        .type = COMMAND_DEREGISTRATION_BEGIN,
-        .body.deregistration_begin.epoch = 1,
-    };
 
     CHECK_U64(look_up_once(world, WORLD_SERIAL), CLOUD_CHECK_UNREACHABLE); /* Not the leader. */
     world_enrol(world);
+    world_register(world, "");
+    world_until(world, world_registered, "registered");
+    CHECK_U64(look_up(world, WORLD_SERIAL), CLOUD_CHECK_UNREGISTERED); /* Its own does not count. */
+    json_decref(world_admin(world, "POST", "/instances/other",
+                            "{\"external_references\":[{\"class\":\"muster-serial\","
+                            "\"external_id\":\"" WORLD_SERIAL "\"}]}"));
     CHECK_U64(look_up(world, WORLD_SERIAL), CLOUD_CHECK_REGISTERED);
     CHECK_U64(look_up(world, "another"), CLOUD_CHECK_UNREGISTERED);
-    world_fault(world, "{\"family\":\"sse\",\"method\":\"DELETE\",\"count\":1,"
-                       "\"action\":\"close_after_apply\"}");
-    CHECK_U64(world_apply(world, deregister), REFUSAL_NONE);
-    world_until(world, is_enabled, "deregistered");
-    CHECK_U64(look_up(world, WORLD_SERIAL), CLOUD_CHECK_UNREGISTERED);
     CHECK_U64(look_up(world, "not / a & serial"), CLOUD_CHECK_UNREGISTERED);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_registers_and_exports, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_exports, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_import_failures, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_entities_that_are_refused, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_omissions, set_up, tear_down),
@@ -565,9 +504,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_calls_are_inherited, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_credentials, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_renewal_fails, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_tokens_that_are_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_lost_replies_of_a_registration, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_lookup_and_deregistration, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_lookup, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

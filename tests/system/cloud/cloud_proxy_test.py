@@ -68,7 +68,7 @@ def squid_to(world: World, *ports: object) -> Iterator[str]:
 @pytest.fixture
 def squid(world: World, cloud: Cloud) -> Iterator[str]:
     urls = cloud.endpoints["regions"]["nam"]
-    with squid_to(world, *(urls[name].rpartition(":")[2] for name in ("visibility", "private_intel", "sse"))) as url:
+    with squid_to(world, *(urls[name].rpartition(":")[2] for name in ("visibility", "private_intel"))) as url:
         yield url
 
 

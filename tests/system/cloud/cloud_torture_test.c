@@ -2,7 +2,7 @@
  * The cloud's workers under failures, with a real store and real HTTPS against the simulated cloud: a
  * registration, an export and a deregistration, during which the first visit to a fault point fails,
  * in another run the second, ... until a run meets none; and so with the memory of libcurl. Whatever
- * failed, it comes to its end by itself: one device, registered once and gone at last; each record
+ * failed, it comes to its end by itself: one module, which is gone at last, and each record
  * there once.
  *
  *     MUSTER_TORTURE_STEP=1    each point alone, to its last visit, and every allocation of libcurl's
@@ -72,34 +72,26 @@ static void run_until(struct world *world, world_condition holds, const char *wh
     library.armed = false;
 }
 
-static void check_devices(struct world *world)
-{
-    json_t *devices = world_admin(world, "GET", "/devices", NULL);
-    const json_t *list = json_object_get(devices, "devices");
-    CHECK_U64(json_array_size(list), 1);
-    const json_t *device = json_array_get(list, 0);
-    CHECK_U64((uint64_t)json_integer_value(json_object_get(device, "registrations")), 1);
-    json_decref(devices);
-}
-
 static void play(struct world *world)
 {
     struct command deregister = {
         .type = COMMAND_DEREGISTRATION_BEGIN,
         .body.deregistration_begin.epoch = 1,
     };
-    char token[64];
-    world_token(world, "valid", token);
+    const struct command consent = {.type = COMMAND_EXPORT_CONSENT,
+                                    .body.export_consent.consent = CONSENT_GIVEN};
     world_put_records(world, RECORDS);
-    world_register(world, token);
+    CHECK_U64(world_apply(world, consent), REFUSAL_NONE);
     world_put_credentials(world, WORLD_CLIENT, WORLD_PASSWORD, "AMERICAS");
     world_lead(world);
-    run_until(world, world_registered, "registered");
     run_until(world, world_verified, "credentials verified");
+    world_register(world, "");
+    run_until(world, world_registered, "registered");
     run_until(world, world_exported, "exported");
-    check_devices(world);
+    CHECK_U64(world_module_count(world), 1);
     CHECK_U64(world_apply(world, deregister), REFUSAL_NONE);
     run_until(world, is_enabled, "deregistered");
+    CHECK_U64(world_module_count(world), 0);
 }
 
 static void check(struct world *world)

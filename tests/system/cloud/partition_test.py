@@ -205,8 +205,7 @@ def test_whoever_is_cut_off_says_so_and_all_converge(world: World) -> None:
     cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name))
                      for name in names]
     cluster.form()
-    cluster.register()
-    cluster.add_credentials()
+    cluster.register_relay()
     ledger = Ledger(cluster)
     cluster_id = cluster.call("cluster.status")["cluster_id"]
     for number, cut in enumerate((cut_leader, cut_follower, cut_all, cut_leader)):
@@ -214,6 +213,7 @@ def test_whoever_is_cut_off_says_so_and_all_converge(world: World) -> None:
         wait_delivered(cluster)
         index = check_replicas(cluster)
         count = ledger.check_cloud(cluster_id)
+        check_equal("modules", cluster.cloud.modules(), [cluster.registration()["device_id"]])
         print(f"{cut.__name__}: {told}; healed: {count} records, each once; replicas agree at {index}", flush=True)
     leader_dies(cluster)
 

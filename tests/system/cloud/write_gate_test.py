@@ -58,10 +58,10 @@ def restore_on_spare(world: World, cluster: Cluster, **settings: object) -> tupl
 
 @pytest.mark.parametrize("heartbeat_s", [1, 300])
 def test_a_drill_leaves_the_relay_alone(world: World, heartbeat_s: int) -> None:
-    cluster = Cluster(world, 1, sse_url="")
+    cluster = Cluster(world, 1)
     cluster.form()
     cloud, url = cluster.cloud, register_relay(world, cluster)
-    spare, since = restore_on_spare(world, cluster, sse_url="", device_heartbeat_s=heartbeat_s)
+    spare, since = restore_on_spare(world, cluster, device_heartbeat_s=heartbeat_s)
     looks = 3 if heartbeat_s == 1 else 1
     wait_for("the copy watches the module", lambda: len(cloud.requests(MODULES, since)) >= looks, 60)
     wait_for("nothing is blamed on the relay", lambda: not spare.call("registration.status").get("error"), 60)
@@ -75,7 +75,7 @@ def test_a_drill_leaves_the_relay_alone(world: World, heartbeat_s: int) -> None:
              lambda: any(one.startswith(f"PATCH {MODULES}") for one in writes(cloud, since)), 60)
 
 
-def test_a_drill_does_not_speak_as_the_device(world: World) -> None:
+def test_a_drill_may_ask_questions(world: World) -> None:
     cluster = Cluster(world, 1)
     cluster.form()
     cluster.add_credentials()
@@ -85,8 +85,6 @@ def test_a_drill_does_not_speak_as_the_device(world: World) -> None:
     check_equal("writes of the paused copy", writes(cluster.cloud, since), [])
     spare.muster("pivot", "observe", "evil.example")
     check(cluster.cloud.requests("/iroh/iroh-enrich/observe", since), "a question is no write, although it is a POST")
-    spare.muster("cluster", "resume", "--yes")
-    wait_for("a heartbeat", lambda: any(one.endswith(":heartbeat") for one in writes(cluster.cloud, since)), 60)
 
 
 def test_followers_export_nothing(world: World) -> None:
@@ -105,7 +103,7 @@ def test_followers_export_nothing(world: World) -> None:
 
 def test_a_leader_that_is_cut_off_stops_writing_at_once(world: World) -> None:
     """It takes itself for the leader during five more heartbeats, each of which would write twice."""
-    cluster = Cluster(world, 3, sse_url="", device_heartbeat_s=1, election_timeout_ms=5000)
+    cluster = Cluster(world, 3, device_heartbeat_s=1, election_timeout_ms=5000)
     cluster.form()
     register_relay(world, cluster)
     leader, followers = cluster.leader(), cluster.followers()

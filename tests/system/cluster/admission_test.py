@@ -269,18 +269,16 @@ class Admission:
 
     def register_and_join(self):
         """On the joiner, at the same moment: a member that is registered on its own must never come of it."""
-        self.d.muster("registration", "enable", "AMERICAS")
+        self.d.muster("registration", "enable", "AMERICAS", "--through", "appliance")
         for _ in range(2):
-            cloud_token, token = self.cluster.cloud.registration_token(), self.token()
-            at_once(lambda: self.join(self.d, token),
-                    lambda: self.d.call("registration.register", {"token": cloud_token}))
+            token = self.token()
+            _, registered = at_once(lambda: self.join(self.d, token),
+                                    lambda: self.d.call("registration.register", {"appliance": self.d.serial}))
             joined = self.settle(self.d)
-            devices = [device for device in self.cluster.cloud.devices() if device["serial"] == self.d.serial
-                       and device["state"] != "gone"]
-            check(not (joined and devices), f"a member, and registered on its own: {devices}")
+            check(not (joined and isinstance(registered, dict)), f"a member, and registered on its own: {registered}")
             if joined:
                 self.leave(self.d)
-                self.d.muster("registration", "enable", "AMERICAS")
+                self.d.muster("registration", "enable", "AMERICAS", "--through", "appliance")
                 continue
             wait_for("the registration is settled",
                      lambda: self.d.call("registration.status")["state"] in ("registered", "enabled"), 30, PASSING)

@@ -18,6 +18,7 @@ import time
 
 import pytest
 
+from testenv.cloud import RELAY_SCOPES
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import INVALID, REFUSED, UNAUTHORIZED, RpcClient, RpcError, pack
@@ -90,7 +91,7 @@ class Forging:
         self.cluster = Cluster(world, 2, join_timeout_s=5)
         self.cloud = self.cluster.cloud
         self.cluster.form()
-        self.cluster.add_credentials()
+        self.cluster.add_credentials(scopes=RELAY_SCOPES)
         self.joiner = Joiner(world, "mallory", "42MALLORY-1")
 
     def check_as_it_was(self):
@@ -147,18 +148,14 @@ def site(world: World) -> Forging:
 
 def test_the_cloud_lists_it_after_all(site: Forging) -> None:
     """It says "not registered", and the cloud's list has its serial."""
-    node = Node(site.world, "y", site.cloud)
-    node.start_alone()
-    node.muster("registration", "enable", "AMERICAS")
-    node.muster("registration", "register", "--token-file", "-", secret=site.cloud.registration_token())
-    liar = Joiner(site.world, "liar", node.serial)
+    site.cloud.add_foreign_relay("42LIAR-1")
+    liar = Joiner(site.world, "liar", "42LIAR-1")
     token = site.token()
     for said in ("disabled", "enabled"):
         site.refused(f"{said}, and the cloud's list says otherwise", liar.admit(token, registration=said), REFUSED,
                      "still lists the appliance's serial number")
     site.refused("the same, with words that no muster says", liar.admit(token, registration="Disabled"), REFUSED,
                  "has not finished")
-    node.stop()
 
 
 def test_one_refusal_names_every_reason(site: Forging) -> None:

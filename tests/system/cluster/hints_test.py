@@ -97,8 +97,7 @@ def wait_healthy(cluster, names):
 def registered_machine_dead(cluster):
     """It is taken out, and nobody else."""
     dead, here = cluster.followers()
-    cluster.register(through=dead)
-    cluster.add_credentials()
+    cluster.register_relay(dead)
     dead.kill()
     text = typed(here, f"muster cluster remove {dead.name}", expect=REFUSED)
     check(f"{dead.name} is the registered machine" in text, f"it does not name the machine: {text}")
@@ -313,6 +312,8 @@ def test_the_advice_leads_out_of_each_trouble(world: World) -> None:
     cluster.wait_voters(3)
     removed(cluster, machine_removed_by_force(cluster))
     typed_elsewhere(cluster)
+    cluster.leader().muster("registration", "deregister", "--yes")
+    cluster.leader().muster("registration", "disable", "--yes")
     mistyped_password(cluster)
     damaged(cluster)
     join_undone(world, cluster)

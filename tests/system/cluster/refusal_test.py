@@ -11,8 +11,9 @@ import random
 import shutil
 
 from testenv.clock import Clock
-from testenv.cloud import Cloud
+from testenv.cloud import RELAY_SCOPES, Cloud
 from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
+from testenv.connector import Neighbour, registration_token
 from testenv.data_folder import lineages
 from testenv.ledger import Ledger, check_replicas
 from testenv.wait import Failure, check, check_equal, wait_for
@@ -47,10 +48,10 @@ class Refusals:
         self.short_lived = self.token("--ttl", "60")
         for clock in clocks:
             clock.shift(0)
-        self.cluster.add_credentials()
+        self.cluster.add_credentials(scopes=RELAY_SCOPES)
 
-    def node(self, name, **settings):
-        node = Node(self.world, name, self.cloud, join_timeout_s=5, **settings)
+    def node(self, name, kind=Node, **settings):
+        node = kind(self.world, name, self.cloud, join_timeout_s=5, **settings)
         node.start_alone()
         return node
 
@@ -104,13 +105,12 @@ class Refusals:
     # ---- A registered appliance does not join ----
 
     def registered_joiner(self):
-        x = self.node("x")
+        x = self.node("x", Neighbour)
         token = self.token("--for", "x")
         self.checked(x, token)
-        held_ms = round(4000 * SLOWNESS)
-        self.cloud.post("/registration", {"delay_ms": held_ms, "deregistration_delay_ms": held_ms})
-        x.muster("registration", "enable", "AMERICAS")
-        x.muster("registration", "register", "--no-wait", "--token-file", "-", secret=self.cloud.registration_token())
+        x.connector.ask("POST", "/sim/faults", call="activate", action="none", delay_s=4 * SLOWNESS)
+        x.muster("registration", "enable", "AMERICAS", "--through", "connector")
+        x.muster("registration", "register", "--no-wait", "--token-file", "-", secret=registration_token())
         check_equal("registration of x", x.call("registration.status")["state"], "registering")
         self.refused_without_trace(x, "registration or deregistration of the appliance has not finished", token)
         wait_for("x is registered", lambda: x.call("registration.status")["state"] == "registered", 30)
@@ -120,13 +120,13 @@ class Refusals:
         check_equal("audit lines of the cluster", self.cluster.call("audit.list", {"limit": 1000})["lines"], audit)
         check_equal("questions to the cloud", self.cloud.lists_asked(), asked)
         self.checked(x, token, "registered with Cisco XDR on its own")
+        x.connector.ask("POST", "/sim/faults", call="delete", count=1000)
         x.muster("registration", "deregister", "--no-wait", "--yes")
         check_equal("registration of x", x.call("registration.status")["state"], "deregistering")
         self.refused_without_trace(x, "registration or deregistration of the appliance has not finished", token)
+        x.connector.ask("DELETE", "/sim/faults")
         wait_for("x is not registered", lambda: x.call("registration.status")["state"] == "enabled", 30)
-        self.cloud.post("/registration", {"delay_ms": 300, "deregistration_delay_ms": 300})
-        wait_for("the cloud has forgotten x", lambda: not [
-            d for d in self.cloud.devices() if d["serial"] == x.serial and d["state"] != "gone"], 20)
+        check_equal("registered there", x.connector.ask()["registered"], False)
         self.checked(x, token)
         join(x, token)
         self.cluster.wait_member(x)
@@ -135,18 +135,12 @@ class Refusals:
     def joiner_that_the_cloud_lists(self):
         """An appliance that was set up anew says in good faith that it is not registered."""
         y = self.node("y")
-        y.muster("registration", "enable", "AMERICAS")
-        y.muster("registration", "register", "--token-file", "-", secret=self.cloud.registration_token())
-        y.stop()
-        shutil.rmtree(y.data)
-        os.mkdir(y.data)
-        y.start_alone()
+        self.cloud.add_foreign_relay(y.serial)
         check_equal("registration of y", y.call("registration.status")["state"], "disabled")
         token = self.token()
         self.checked(y, token, "still lists the appliance's serial number")
         self.refused_without_trace(y, "still lists the appliance's serial number", token)
-        device = [d for d in self.cloud.devices("registered") if d["serial"] == y.serial][0]
-        self.cloud.post(f"/devices/{device['device_id']}/delete", {})
+        self.cloud.post("/instances/foreign", {})
         join(y, token)
         self.cluster.wait_member(y)
         self.cluster.nodes.append(y)
@@ -226,27 +220,27 @@ class Refusals:
     def machine_mode(self):
         leader = self.cluster.leader()
         follower = self.cluster.followers()[0]
-        token = self.cloud.registration_token()
-        refused(leader, "is not enabled", "registration", "register", "--token-file", "-", secret=token)
+        register = ("registration", "register", "--yes")
+        refused(leader, "is not enabled", *register)
         text = leader.muster("registration", "enable", "APJC", expect=EXIT_REFUSED)
         check("APJC is not supported" in text, f"APJC: {text}")
         leader.muster("registration", "enable", "MARS", expect=EXIT_USAGE)
-        leader.muster("registration", "enable", "AMERICAS")
-        register = ("registration", "register", "--token-file", "-")
+        self.cloud.post("/integration", {"silent_health": True})
+        leader.muster("registration", "enable", "AMERICAS", "--through", "relay", "--url", "https://relay.example")
         for mode in ("group", "cluster", "MACHINE"):
-            refused(leader, "machine mode only", *register, "--mode", mode, secret=token)
+            refused(leader, "machine mode only", *register, "--mode", mode)
         for node, other in ((leader, follower), (follower, leader)):
-            text = refused(node, f"you are connected to {node.name}", *register, "--machine", other.name, secret=token)
+            text = refused(node, f"you are connected to {node.name}", *register, "--machine", other.name)
             check(f"Log in to {other.name}" in text, f"the remedy does not name the machine: {text}")
-        leader.muster(*register, secret="A" * 33, expect=EXIT_USAGE)
-        check_equal("devices after refusals", self.cloud.devices("registered"), [])
-        follower.muster(*register, "--mode", "machine", "--machine", follower.name, secret=token)
+        leader.muster(*register, "--token-file", "-", secret="A" * 33, expect=EXIT_USAGE)
+        check_equal("modules after refusals", self.cloud.modules(), [])
+        follower.muster(*register, "--mode", "machine", "--machine", follower.name)
         found = self.cluster.wait_registration("registered")
         check_equal("the machine that is registered", found["machine"], follower.name)
-        refused(leader, "there can be only one", *register, secret=self.cloud.registration_token())
+        refused(leader, "there can be only one", *register)
         refused(leader, "region cannot be changed", "registration", "enable", "EUROPE")
         refused(leader, "there can be only one", "registration", "disable", "--yes")
-        check_equal("devices that are registered", len(self.cloud.devices("registered")), 1)
+        check_equal("modules", self.cloud.modules(), [found["device_id"]])
         refused(follower, "is the registered machine", "cluster", "leave", "--yes")
         refused(leader, "is the registered machine", "cluster", "remove", follower.name, "--yes")
         self.machine = follower

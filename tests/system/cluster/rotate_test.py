@@ -51,7 +51,7 @@ def killed_at_every_step(cluster):
     leader = cluster.leader()
     check_equal("before", key_of(cluster)["key_epoch"], 1)
     told = json.loads(leader.muster("-o", "json", "cluster", "rotate-key", "--check"))
-    check("no rotation is in progress" in told["message"] and told["key_epoch"] == 1 and told["sealed"] == 3,
+    check("no rotation is in progress" in told["message"] and told["key_epoch"] == 1 and told["sealed"] == 2,
           f"the dry run: {told}")
     points = (("key.proposing",) * 3, ("key.proposed", "key.unwrapped", "key.kept"), ("key.retired",) * 3)
     for epoch, row in enumerate(points, 2):

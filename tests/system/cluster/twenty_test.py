@@ -100,8 +100,7 @@ class Twenty:
         self.rng = random.Random(seed)
         self.cluster = Cluster(world, VOTERS, **SETTINGS)
         self.cluster.form()
-        self.cluster.register()
-        self.cluster.add_credentials()
+        self.cluster.register_relay()
         self.machine = self.cluster.registration()["machine"]
         self.ledger = Ledger(self.cluster)
         self.feeder = Feeder(self.ledger)

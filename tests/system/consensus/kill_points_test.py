@@ -12,7 +12,7 @@ By default a sixth of the points of each deed is tried once, at its next visit. 
 The deeds are the main job: feed and export, catch up by a state transfer, join, be refused, leave, leave as
 leader, be removed, register, verify. While a deed goes on a point is armed on all nodes; whoever comes
 by it dies there and is started again, and the deed has to come to its end all the same. Then everything
-is compared: balance and cloud, digests, audit, devices, members, folders, tokens, identities.
+is compared: balance and cloud, digests, audit, modules, members, folders, tokens, identities.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -84,8 +84,7 @@ class Killing:
         self.cloud = self.cluster.cloud
         self.cluster.form()
         self.machine = self.cluster.nodes[0]
-        self.cluster.add_credentials()
-        self.cluster.register(self.machine)
+        self.cluster.register_relay(self.machine)
         self.ledger = Ledger(self.cluster)
         self.rng = random.Random(seed)
         self.guest = Mortal(world, "d", self.cloud, join_timeout_s=5, snapshot_after_mib=1)
@@ -319,7 +318,6 @@ class Killing:
 
     def register(self):
         """Deregister and register again."""
-        token = self.cloud.registration_token()
         epoch = self.cluster.registration().get("epoch", 0)
 
         def act():
@@ -328,7 +326,7 @@ class Killing:
                 self.attempt(self.machine, "registration", "deregister", "--no-wait", "--yes")
             elif found["state"] in ("enabled", "failed"):
                 check(found["state"] == "enabled", f"the registration failed: {found}")
-                self.attempt(self.machine, "registration", "register", "--no-wait", "--token-file", "-", secret=token)
+                self.attempt(self.machine, "registration", "register", "--no-wait", "--yes")
 
         def is_so():
             found = self.cluster.registration()
@@ -373,12 +371,7 @@ class Killing:
         export = self.cluster.export()
         check_equal("delivered of what was produced", export["delivered"], export["produced"])
         check_equal("records acknowledged", self.ledger.check_cloud(self.cluster_id), len(self.ledger.acknowledged))
-        registered = self.cloud.devices("registered")
-        check_equal("devices registered", len(registered), 1)
-        busy = [d for d in self.cloud.devices() if d["state"] not in ("registered", "gone", "failed")]
-        check(not busy, f"devices in other states: {busy}")
-        check_equal("the device that the cluster knows",
-                    self.cluster.registration()["device_id"], registered[0]["device_id"])
+        check_equal("modules", self.cloud.modules(), [self.cluster.registration()["device_id"]])
         for node in self.world.nodes:
             check_equal(f"the id of {node.name}", self.node_id(node), self.ids[node.name])
             check_equal(f"whether {node.name} is locked", node.status()["standing"],

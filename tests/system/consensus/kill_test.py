@@ -2,7 +2,7 @@
 
 One cluster of three real nodes lives through all rounds. Each round draws a fault by its seed, feeds
 records through all nodes while it strikes, restarts what died, and checks the whole truth: the cloud
-holds each acknowledged record exactly once and nothing else, one device is registered, the replicas
+holds each acknowledged record exactly once and nothing else, one module is registered, the replicas
 agree (rolling digest and deep one), the balance holds, and the audit's chain is good.
 
 MUSTER_ROUNDS and MUSTER_SEED choose the rounds, and `-k FAULT --count N` repeats one fault. To fit the time of a whole
@@ -16,6 +16,7 @@ from collections.abc import Callable
 
 import pytest
 
+from testenv.cloud import MODULES
 from testenv.cluster import PASSING, Cluster, World
 from testenv.exploration import SEED, draw_rounds
 from testenv.ledger import Ledger, check_replicas, wait_delivered
@@ -162,60 +163,55 @@ class Killing:
         node = self.cluster.leader()
         node.muster("registration", "deregister", "--yes")
         self.cluster.wait_registration("enabled")
-        self.wait_nobody_registered()
-        since = self.cloud.json("/requests?since=0&limit=1")["next"]
-        self.cloud.post("/registration", {"delay_ms": 1500})
+        check_equal("modules that are left", self.cloud.modules(), [])
         if script:
-            self.cloud.fault(family="sse", method="POST", path="/sim/v1/devices:register", **script)
-        token = self.cloud.registration_token()
+            self.cloud.fault(method="POST", path=MODULES, **script)
         machine = self.rng.choice(self.cluster.nodes)
-        machine.muster("registration", "register", "--no-wait", "--token-file", "-", secret=token)
-        moment(since)
+        machine.muster("registration", "register", "--no-wait", "--yes")
+        moment()
         self.kill(self.cluster.leader(), "leader")
         self.tell(f"while {machine.name} was being registered, {moment.__doc__}; fault {script}")
         self.cloud.clear_faults()
         self.cluster.wait_registration("registered")
-        self.cloud.post("/registration", {"delay_ms": 300})
         check_equal("the machine that is registered", self.cluster.registration()["machine"], machine.name)
         feed.join()
 
-    def wait_nobody_registered(self):
-        def nobody():
-            return all(device["state"] in ("gone", "failed") for device in self.cloud.devices())
-        wait_for("the cloud has forgotten the device", nobody, 30)
-
-    def asked(self, since, path):
-        return any(request["path"].startswith(path) for request in self.cloud.requests("/sim/v1/", since))
+    def wait_module(self):
+        wait_for("the cloud has a module", self.cloud.modules, 30)
 
     def registration_begun(self, feed):
-        def moment(_since):
+        def moment():
             """before the cloud answered"""
         self.registration_interrupted(feed, {"action": "delay", "delay_ms": 3000}, moment)
 
     def registration_answer_lost(self, feed):
-        def moment(_since):
+        def moment():
             """after the cloud did it and its answer was lost"""
-            wait_for("the cloud was asked", lambda: self.cloud.fired() > 0, 30)
+            self.wait_module()
         action = self.rng.choice(["close_after_apply", "reset_after_apply"])
         self.registration_interrupted(feed, {"action": action}, moment)
 
-    def registration_polled(self, feed):
-        def moment(since):
-            """when the cloud had taken it and was asked how far it is"""
-            wait_for("the cloud is asked how far it is", lambda: self.asked(since, "/sim/v1/registrations/"), 30)
-        self.registration_interrupted(feed, None, moment)
+    def registration_unlisted(self, feed):
+        """The next leader makes a second module, and must delete one of the two."""
+        def moment():
+            """when the cloud had made the module and did not list it yet"""
+            self.wait_module()
+        self.cloud.post("/integration", {"listed_late": True})
+        self.registration_interrupted(feed, {"action": "close_after_apply"}, moment)
+        self.cloud.post("/integration", {"listed_late": False})
+        wait_for("one module is left", lambda: len(self.cloud.modules()) == 1, 30)
 
     def registration_done(self, feed):
-        def moment(_since):
+        def moment():
             """when the cloud had just finished it"""
-            wait_for("the cloud has a device", lambda: self.cloud.devices("registered"), 30)
+            self.wait_module()
         self.registration_interrupted(feed, None, moment)
 
     # ---- Rounds ----
 
     FAULTS = (leader_killed, follower_killed, follower_away, all_killed, leaders_killed_in_succession,
               leader_killed_twice, leader_terminated, leader_stopped_for_a_while, answer_of_the_cloud_lost,
-              entities_refused_by_the_cloud, registration_begun, registration_answer_lost, registration_polled,
+              entities_refused_by_the_cloud, registration_begun, registration_answer_lost, registration_unlisted,
               registration_done)
 
     def check_everything(self):
@@ -226,12 +222,7 @@ class Killing:
         errors = self.cloud.summary()["errors"]
         check(errors >= self.errors_wanted and (errors > 0) == (self.errors_wanted > 0),
               f"{errors} entities were refused, {self.errors_wanted} of them on purpose")
-        registered = self.cloud.devices("registered")
-        check_equal("devices registered", len(registered), 1)
-        busy = [d for d in self.cloud.devices() if d["state"] not in ("registered", "gone", "failed")]
-        check(not busy, f"devices in other states: {busy}")
-        found = self.cluster.registration()
-        check_equal("the device that the cluster knows", found["device_id"], registered[0]["device_id"])
+        check_equal("modules", self.cloud.modules(), [self.cluster.registration()["device_id"]])
         return index, count
 
     def round(self, fault, count):
@@ -254,10 +245,9 @@ ORDER = draw_rounds(Killing.FAULTS)
 
 @pytest.fixture(scope="module")
 def killing(module_world: World) -> Killing:
-    cluster = Cluster(module_world, 3, snapshot_after_mib=1)
+    cluster = Cluster(module_world, 3, snapshot_after_mib=1, device_heartbeat_s=2)
     cluster.form()
-    cluster.register()
-    cluster.add_credentials()
+    cluster.register_relay()
     cluster.cloud.post("/latency", {"ms": 50, "jitter_ms": 100, "family": "private-intel"})
     return Killing(cluster)
 

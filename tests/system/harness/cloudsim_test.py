@@ -9,7 +9,6 @@ import json
 import os
 import socket
 import ssl
-import subprocess
 import time
 from collections.abc import Iterator
 from urllib.parse import urlsplit
@@ -37,7 +36,7 @@ def sighting(name, **more):
 def test_hosts_and_regions_are_apart(cloud):
     check_equal("status", cloud.call("private-intel", "GET", "/ctia/status").status, 200)
     check_equal("version", cloud.call("private-intel", "GET", "/ctia/version").status, 200)
-    for family, path in (("visibility", "/ctia/status"), ("sse", "/ctia/status"),
+    for family, path in (("visibility", "/ctia/status"),
                          ("private-intel", "/iroh/profile/whoami"), ("visibility", "/nothing")):
         reply = cloud.call(family, "GET", path)
         check_equal(f"{family} {path}", reply.status, 404)
@@ -49,7 +48,8 @@ def test_hosts_and_regions_are_apart(cloud):
 
 
 def test_certificates_verify(cloud):
-    host = {("visibility", "eu"): "visibility.eu.amp.cisco.com", ("sse", "nam"): "api-sse.cisco.com"}
+    host = {("visibility", "eu"): "visibility.eu.amp.cisco.com",
+            ("private-intel", "nam"): "private.intel.amp.cisco.com"}
     for (family, region), name in host.items():
         parts = urlsplit(cloud.url(family, region))
         for server_name in (name, "localhost", "127.0.0.1"):
@@ -59,7 +59,7 @@ def test_certificates_verify(cloud):
     parts = urlsplit(cloud.url("visibility", "nam"))
     with socket.create_connection((parts.hostname, parts.port)) as raw:
         try:
-            cloud.context().wrap_socket(raw, server_hostname="api-sse.cisco.com")
+            cloud.context().wrap_socket(raw, server_hostname="private.intel.amp.cisco.com")
             raise AssertionError("a certificate for another family was accepted")
         except ssl.SSLCertVerificationError:
             pass
@@ -322,171 +322,6 @@ def test_lost_reply_after_import(cloud):
     check_equal("record of a lost reply", (lost["status"], lost["fault"]), (0, "reset_after_apply"))
 
 
-def test_register(cloud):
-    key, csr = cloud.make_key("reg")
-    token = cloud.reg_token()
-    first = cloud.register(token, "SERIAL-1", csr)
-    check_equal("register", (first.status, first.json["status"]), (202, "in_progress"))
-    resumed = cloud.register(token, "SERIAL-1", csr)
-    check_equal("resumed", resumed.json["registration_id"], first.json["registration_id"])
-    done = cloud.registered(first.json["registration_id"])
-    check_equal("registered", (done["status"], done["tenant"]["id"]), ("registered", "org-1"))
-    late = cloud.register(token, "SERIAL-1", csr)
-    check_equal("resumed when done", (late.status, late.json), (200, done))
-    text = subprocess.run(["openssl", "x509", "-noout", "-subject", "-pubkey"], check=True,
-                          input=done["certificate"], capture_output=True, text=True).stdout
-    assert done["device_id"] in text, text
-    public = subprocess.run(["openssl", "pkey", "-in", key, "-pubout"], check=True,
-                            capture_output=True, text=True).stdout
-    assert public in text
-    _, csr2 = cloud.make_key("reg2")
-    rows = [
-        (cloud.register(token, "SERIAL-1", csr2), 409, "token_used"),
-        (cloud.register("0" * 31, "S", csr2), 400, "token_malformed"),
-        (cloud.register(cloud.reg_token(kind="malformed"), "S", csr2), 400, "token_malformed"),
-        (cloud.register(cloud.reg_token(kind="unknown"), "S", csr2), 401, "token_invalid"),
-        (cloud.register(cloud.reg_token(kind="expired"), "S", csr2), 401, "token_expired"),
-        (cloud.register(cloud.reg_token(kind="used"), "S", csr2), 409, "token_used"),
-        (cloud.register(cloud.reg_token("eu"), "S", csr2), 403, "wrong_region"),
-        (cloud.register(cloud.reg_token(), "S", "no csr"), 400, "csr_invalid"),
-        (cloud.register(cloud.reg_token(), "S", csr), 409, "key_in_use"),
-        (cloud.register(cloud.reg_token(), "SERIAL-1", csr2), 409, "device_registered"),
-        (cloud.call("sse", "POST", "/sim/v1/devices:register", "["), 400, "malformed_json"),
-        (cloud.call("sse", "POST", "/sim/v1/devices:register", {"token": "x"}), 400,
-         "invalid_request"),
-        (cloud.call("sse", "GET", "/sim/v1/registrations/reg-0"), 404, "registration_not_found"),
-    ]
-    for reply, status, code in rows:
-        check_equal("register", (reply.status, reply.code), (status, code))
-    check_equal("device_id of the other", rows[9][0].json["error"]["device_id"], done["device_id"])
-    cloud.admin("POST", "/tenants/org-9", {"disabled": True})
-    reply = cloud.register(cloud.reg_token(org="org-9"), "S", csr2)
-    check_equal("tenant", (reply.status, reply.code), (403, "tenant_disabled"))
-    cloud.admin("POST", "/tenants/org-9", {"disabled": False})
-    check_equal("tenant enabled", cloud.register(cloud.reg_token(org="org-9"), "S", csr2).status, 202)
-
-
-def test_registration_time_and_faults(cloud):
-    cloud.admin("POST", "/registration", {"delay_ms": 120000})
-    _, csr = cloud.make_key("slow")
-    slow = cloud.register(cloud.reg_token(), "SLOW", csr).json["registration_id"]
-    check_equal("slow", cloud.registration(slow)["status"], "in_progress")
-    listed = cloud.call("sse", "GET", "/sim/v1/devices?serial=SLOW", headers=cloud.bearer()).json
-    check_equal("list", [(d["status"], d["device_id"]) for d in listed["devices"]], [("registering", None)])
-    cloud.admin("POST", "/time/advance", {"s": 120})
-    check_equal("after the delay", cloud.registration(slow)["status"], "registered")
-    cloud.admin("POST", "/registration", {"delay_ms": 300})
-    cloud.fault(action="stuck")
-    _, csr = cloud.make_key("stuck")
-    stuck = cloud.register(cloud.reg_token(), "STUCK", csr).json["registration_id"]
-    cloud.admin("POST", "/time/advance", {"s": 600})
-    check_equal("stuck", cloud.registration(stuck)["status"], "in_progress")
-    cloud.fault(action="registration_failed")
-    token, (_, csr) = cloud.reg_token(), cloud.make_key("failed")
-    failed = cloud.register(token, "FAILED", csr).json["registration_id"]
-    check_equal("failed", cloud.registered(failed)["error"]["code"], "enrolment_failed")
-    check_equal("failed stays failed", cloud.register(token, "FAILED", csr).json["status"], "failed")
-    _, csr = cloud.make_key("failed2")
-    check_equal("a new token helps", cloud.register(cloud.reg_token(), "FAILED", csr).status, 202)
-    cloud.fault(action="close_after_apply", path="/sim/v1/devices:register")
-    token, (_, csr) = cloud.reg_token(), cloud.make_key("lost")
-    try:
-        cloud.register(token, "LOST", csr)
-        raise AssertionError("a reply came")
-    except (OSError, http.client.HTTPException):
-        pass
-    cloud.admin("POST", "/time/advance", {"s": 7200})
-    reply = cloud.register(token, "LOST", csr)
-    check_equal("lost reply, expired token", (reply.status, reply.json["status"]), (200, "registered"))
-    count = [d for d in cloud.admin("GET", "/devices").json["devices"] if d["serial"] == "LOST"]
-    check_equal("one device", len(count), 1)
-
-
-def test_device_life(cloud):
-    device, pair = cloud.device("LIFE")
-    other, other_pair = cloud.device("OTHER")
-    path = "/sim/v1/devices/" + device
-
-    def ask(method, tail="", body=None, certificate=pair):
-        return cloud.call("sse", method, path + tail, body, certificate=certificate)
-
-    reply = ask("GET")
-    check_equal("GET", (reply.status, reply.json["status"], reply.json["serial"]), (200, "registered", "LIFE"))
-    check_equal("heartbeat", ask("POST", ":heartbeat").status, 204)
-    assert ask("GET").json["last_seen"]
-    check_equal("no certificate", (ask("GET", certificate=None).status, ask("GET", certificate=None).code),
-                (401, "certificate_required"))
-    reply = ask("GET", certificate=other_pair)
-    check_equal("another device", (reply.status, reply.code), (403, "wrong_device"))
-    for caller in ({"certificate": pair}, {"headers": cloud.bearer()}):
-        listed = cloud.call("sse", "GET", "/sim/v1/devices?serial=LIFE", **caller).json["devices"]
-        check_equal("list by serial", [d["device_id"] for d in listed], [device])
-    for headers, code in (({}, "authentication_required"), ({"Authorization": "Bearer x"},
-                                                            "bearer_invalid")):
-        reply = cloud.call("sse", "GET", "/sim/v1/devices?serial=LIFE", headers=headers)
-        check_equal("list", (reply.status, reply.code), (401, code))
-    listed = cloud.call("sse", "GET", "/sim/v1/devices", headers=cloud.bearer("other-org")).json
-    check_equal("another tenant sees none", listed["devices"], [])
-    cloud.admin("POST", f"/devices/{device}/suspend")
-    check_equal("suspended", ask("GET").json["status"], "suspended")
-    check_equal("suspended heartbeat", ask("POST", ":heartbeat").code, "device_suspended")
-    cloud.admin("POST", f"/devices/{device}/resume")
-    cloud.admin("POST", "/registration", {"deregistration_delay_ms": 60000})
-    for _ in range(2):
-        reply = ask("DELETE")
-        check_equal("DELETE", (reply.status, reply.json["status"]), (202, "deleting"))
-    cloud.admin("POST", "/time/advance", {"s": 60})
-    for method, tail, status, code in (("GET", "", 404, "device_not_found"),
-                                       ("DELETE", "", 404, "device_not_found"),
-                                       ("POST", ":heartbeat", 410, "device_deregistered")):
-        reply = ask(method, tail)
-        check_equal("gone", (reply.status, reply.code), (status, code))
-    cloud.admin("POST", f"/devices/{other}/delete")
-    reply = cloud.call("sse", "POST", f"/sim/v1/devices/{other}:heartbeat", certificate=other_pair)
-    check_equal("deleted in the portal", (reply.status, reply.code), (410, "device_deregistered"))
-    cloud.device("LIFE")
-    again = [d for d in cloud.admin("GET", "/devices").json["devices"] if d["serial"] == "LIFE"]
-    check_equal("registered twice, one after the other", [d["registrations"] for d in again], [2, 2])
-
-
-def test_renewal(cloud):
-    device, old = cloud.device("RENEW")
-    path = f"/sim/v1/devices/{device}/certificate:renew"
-    pairs = [old]
-    for number in range(2):
-        key, csr = cloud.make_key("renew%d" % number)
-        reply = cloud.call("sse", "POST", path, {"csr": csr}, certificate=pairs[-1])
-        check_equal("renewal", reply.status, 200)
-        again = cloud.call("sse", "POST", path, {"csr": csr}, certificate=pairs[-1])
-        check_equal("the same request gives the same certificate", again.json, reply.json)
-        name = os.path.join(cloud.folder, f"renew{number}.pem")
-        with open(name, "w", encoding="ascii") as file:
-            file.write(reply.json["certificate"])
-        pairs.append((name, key))
-    status = "/sim/v1/devices/" + device
-    replies = [cloud.call("sse", "GET", status, certificate=pair) for pair in pairs]
-    check_equal("the last two are good", [r.status for r in replies], [401, 200, 200])
-    check_equal("replaced twice", replies[0].code, "certificate_unknown")
-    _, taken = cloud.device("RENEW2")
-    _, csr = cloud.make_key("renew3")
-    csr_of_other = subprocess.run(["openssl", "req", "-new", "-key", taken[1], "-subj", "/CN=x"],
-                                  check=True, capture_output=True, text=True).stdout
-    reply = cloud.call("sse", "POST", path, {"csr": csr_of_other}, certificate=pairs[-1])
-    check_equal("another device's key", (reply.status, reply.code), (409, "key_in_use"))
-    cloud.admin("POST", f"/devices/{device}/revoke")
-    reply = cloud.call("sse", "GET", status, certificate=pairs[-1])
-    check_equal("revoked", (reply.status, reply.code), (401, "certificate_revoked"))
-    cloud.admin("POST", "/time/advance", {"s": 366 * 86400})
-    reply = cloud.call("sse", "GET", "/sim/v1/devices", certificate=taken)
-    check_equal("expired", (reply.status, reply.code), (401, "certificate_expired"))
-    own_key, _ = cloud.make_key("own")
-    own = os.path.join(cloud.folder, "own.pem")
-    subprocess.run(["openssl", "req", "-x509", "-key", own_key, "-subj", "/CN=" + device, "-out", own],
-                   check=True, capture_output=True)
-    reply = cloud.call("sse", "GET", status, certificate=(own, own_key))
-    check_equal("forged", (reply.status, reply.code), (401, "certificate_unknown"))
-
-
 def test_exporters(cloud):
     bearer = cloud.bearer()
     for number, agent in enumerate(["muster/1 (a)", "muster/1 (a)", "muster/1 (b)", "muster/1 (a)"]):
@@ -499,14 +334,11 @@ def test_exporters(cloud):
 
 def test_record_keeps_no_secret(cloud):
     bearer = cloud.bearer()
-    token = cloud.reg_token()
-    _, csr = cloud.make_key("secret")
-    cloud.register(token, "SECRET", csr)
     cloud.bundle([], bearer)
     record = cloud.admin("GET", "/requests?limit=100000")
     text = record.body.decode()
     raw = bearer["Authorization"].split()[1]
-    for secret in (SECRET, token, raw):
+    for secret in (SECRET, raw):
         assert secret not in text
         assert hashlib.sha256(secret.encode()).hexdigest() in text
     last = record.json["next"]

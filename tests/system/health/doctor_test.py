@@ -111,7 +111,6 @@ def test_all_well(node: Node, cloud: Cloud) -> None:
 def test_another_cloud(node: Node, cloud: Cloud) -> None:
     """With the cloud's URLs replaced, only those hosts are tried."""
     urls = cloud.endpoints["regions"]["nam"]
-    restart(node, sse_url="")
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     expect_code(found, "cloud", "SSE host", "skipped", "not checked")
     subjects = {subject for group, subject in found if group == "cloud"}
@@ -126,22 +125,25 @@ def test_broken_hosts(node: Node, cloud: Cloud) -> None:
     urls = cloud.endpoints["regions"]["nam"]
     closed = f"https://127.0.0.1:{node.world.free_port()}"
     restart(node, visibility_url="https://no-such-host.invalid", ctia_url=closed)
-    cloud.fault(family="sse", action="wrong_certificate", count=1)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     expect_code(found, "cloud", "no-such-host.invalid:443", "name", "/etc/resolv.conf")
     expect_code(found, "cloud", host_of(closed), "connection", "the port is closed")
-    expect_code(found, "cloud", host_of(urls["sse"]), "certificate-name", "Another server is answering")
     expect_code(found, "cloud", "clock", "clock-unknown", "no host reported its time")
 
-    cloud.fault(family="sse", action="tls_failure", count=1)
+    restart(node, visibility_url=urls["visibility"], ctia_url=closed)
+    cloud.fault(family="visibility", action="wrong_certificate", count=1)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
-    expect_code(found, "cloud", host_of(urls["sse"]), "tls", "interrupting TLS")
+    expect_code(found, "cloud", host_of(urls["visibility"]), "certificate-name", "Another server is answering")
+
+    cloud.fault(family="visibility", action="tls_failure", count=1)
+    found = doctor(node, (FAILURE,), "--region", "AMERICAS")
+    expect_code(found, "cloud", host_of(urls["visibility"]), "tls", "interrupting TLS")
 
     cloud.post("/time/advance", {"s": 900})
     os.chmod(node.data, 0o770)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     os.chmod(node.data, 0o700)
-    expect_code(found, "cloud", host_of(urls["sse"]), "ok", "TLS work")
+    expect_code(found, "cloud", host_of(urls["visibility"]), "ok", "TLS work")
     expect_code(found, "cloud", "clock", "clock", "s behind Cisco XDR's")
     expect_code(found, "files", "data folder", "mode", "chmod 0700")
 

@@ -56,7 +56,7 @@ STEPS: list[str | int] = ["login", "shell", *LONGEST_TYPED, "pager", "empty line
 class Site:
     def __init__(self, world: World) -> None:
         self.world = world
-        self.cluster = Cluster(world, 4, kind=Mortal, sse_url="")
+        self.cluster = Cluster(world, 4, kind=Mortal)
         self.a, self.b, self.c, self.d = self.cluster.nodes
         self.first, self.second = NodeAppliance(world, self.a), NodeAppliance(world, self.d)
         self.cluster.nodes.remove(self.d)

@@ -358,6 +358,29 @@ static void test_restarts(void **state)
     CHECK_U64(count_of(world, "registrations"), 1);
 }
 
+/* ---- A leader that is killed at each step ---- */
+
+static void prepare_registration(struct world *world)
+{
+    if (world_registered(world)) {
+        deregister(world);
+    }
+    cloud_on_follower(world->cloud);
+    register_anew(world);
+}
+
+/* Each epoch is one registration. */
+static void check_registered_once(struct world *world)
+{
+    CHECK(is_registered_there(world));
+    CHECK_U64(count_of(world, "registrations"), world->epoch);
+}
+
+static void test_killed_while_registering(void **state)
+{
+    world_kill_registrar(*state, prepare_registration, world_registered, check_registered_once);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -368,6 +391,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_earlier_context, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_deregistration_fails, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_restarts, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_killed_while_registering, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

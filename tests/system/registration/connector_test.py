@@ -7,26 +7,18 @@ SPDX-License-Identifier: Apache-2.0
 import os
 
 from testenv.canary import Search, search_memory
-from testenv.cluster import Cluster, Node, World
-from testenv.connector import Connector
+from testenv.cluster import Cluster, World
+from testenv.connector import Neighbour
 from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 REGISTER = ("registration", "register", "--token-file", "-")
 
 
-class Neighbour(Node):
-    """A node with a connector program beside it."""
-
-    def __init__(self, world, name, cloud, **settings):
-        self.connector = Connector(world, name)
-        super().__init__(world, name, cloud, connector_url=self.connector.url, **settings)
-
-
 class Through:
     def __init__(self, world):
         self.world = world
-        self.cluster = Cluster(world, 3, kind=Neighbour, sse_url="", device_heartbeat_s=1)
+        self.cluster = Cluster(world, 3, kind=Neighbour, device_heartbeat_s=1)
         self.cluster.form()
         self.search = Search()
         self.count = 0
@@ -82,7 +74,7 @@ class Through:
 
     def joiner(self):
         """Registered on its own, through its own connector."""
-        joiner = Neighbour(self.world, "x", self.cluster.cloud, sse_url="")
+        joiner = Neighbour(self.world, "x", self.cluster.cloud)
         joiner.settings["peer_address"] = "localhost:" + joiner.settings["peer_listen"].split(":")[1]
         joiner.start()
         self.cluster.wait_standalone(joiner)

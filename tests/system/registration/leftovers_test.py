@@ -32,7 +32,7 @@ def check_reported(node: Node, *holders: Node) -> None:
 
 
 def test_a_forgotten_registration_joins_with_its_node(world: World) -> None:
-    cluster = Cluster(world, 2, sse_url="")
+    cluster = Cluster(world, 2)
     a, b = cluster.nodes
     b.settings["connector_url"] = Connector(world, "b").url
     a.start_alone()
@@ -53,7 +53,7 @@ def test_a_forgotten_registration_joins_with_its_node(world: World) -> None:
 
 
 def test_a_registration_after_the_snapshot_comes_back_with_any_member(world: World) -> None:
-    cluster = Cluster(world, 3, sse_url="")
+    cluster = Cluster(world, 3)
     cluster.form()
     a, b, c = cluster.nodes
     key, snapshot = f"{world.directory}/key", f"{world.directory}/snapshot"
@@ -65,7 +65,7 @@ def test_a_registration_after_the_snapshot_comes_back_with_any_member(world: Wor
     for node in cluster.nodes:
         node.stop()
 
-    spare = Node(world, "d", cluster.cloud, sse_url="")
+    spare = Node(world, "d", cluster.cloud)
     register_alone_and_forget(spare)
     spare.muster("snapshot", "restore", snapshot, "--recovery-key-file", key, "--yes")
     cluster.nodes = [spare]
@@ -83,10 +83,10 @@ def test_a_registration_after_the_snapshot_comes_back_with_any_member(world: Wor
 @pytest.mark.older_releases
 def test_a_cluster_of_the_previous_release_would_lose_it(world: World) -> None:
     current, world.build = world.build, release_build("0.4.0")
-    cluster = Cluster(world, 1, sse_url="")
+    cluster = Cluster(world, 1)
     cluster.form()
     world.build = current
-    b = Node(world, "b", cluster.cloud, sse_url="")
+    b = Node(world, "b", cluster.cloud)
     register_alone_and_forget(b)
     token = cluster.call("cluster.token.create")["token"]
     for option in ("--check", "--yes"):

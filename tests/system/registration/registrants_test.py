@@ -14,7 +14,7 @@ EXIT_USAGE, EXIT_REFUSED = 2, 3
 
 
 def start_server(world: World, serial: str = "auto") -> Node:
-    cluster = Cluster(world, 1, sse_url="", serial=serial)
+    cluster = Cluster(world, 1, serial=serial)
     cluster.form()
     cluster.nodes[0].muster("registration", "enable", "AMERICAS")
     return cluster.nodes[0]
@@ -94,7 +94,7 @@ def test_the_administrator_overrules_an_unproven_menu(world: World) -> None:
         said = joiner.muster("cluster", "join", "--yes", "--token-file", "-", secret=token, expect=EXIT_REFUSED)
         contains(said, reason)
 
-    cluster = Cluster(world, 2, sse_url="", serial="auto")
+    cluster = Cluster(world, 2, serial="auto")
     server, joiner = cluster.nodes
     joiner.settings["serial"] = "564D-MX1"
     cluster.start()
@@ -144,7 +144,7 @@ def test_a_gateway_that_only_sends_logs(world: World) -> None:
 
 
 def test_a_new_cluster_takes_a_serial_number(world: World) -> None:
-    cluster = Cluster(world, 1, sse_url="", serial="auto")
+    cluster = Cluster(world, 1, serial="auto")
     cluster.form()
     server = cluster.nodes[0]
     contains(register(server, expect=EXIT_REFUSED), "registration enable")

@@ -318,15 +318,6 @@ class Relay:
         wait_for("the module has a new secret", lambda: self.secret() != secret, 60)
         self.a.muster("registration", "deregister", "--yes")
 
-    def left_by_the_first_release(self) -> None:
-        self.a.start()
-        self.cluster.register()
-        self.a.stop()
-        self.a.settings["sse_url"] = ""
-        self.a.start()
-        self.expect_remedy("deregister --forget")
-        self.expect("deregister --forget", "registration", "deregister", "--yes")
-
     def secrets(self) -> None:
         self.a.call("node.version")  # Once this is answered, the request before it has been wiped.
         search_memory(self.cluster, self.search)
@@ -355,4 +346,3 @@ def test_the_life_of_a_relay(world: World) -> None:
     site.deregistered()
     site.without_tiles()
     site.secrets()
-    site.left_by_the_first_release()

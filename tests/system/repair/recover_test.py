@@ -102,8 +102,7 @@ def killed_half_way(cluster, survivor, rng):
 def test_one_of_three_goes_on(cluster: Cluster) -> None:
     seed = 1
     rng = random.Random(seed)
-    cluster.register()
-    cluster.add_credentials()
+    cluster.register_relay()
     ledger = Ledger(cluster)
     cluster_id = cluster.call("cluster.status")["cluster_id"]
     refused = plan_of(cluster.leader(), REFUSED)
@@ -141,7 +140,7 @@ def test_one_of_three_goes_on(cluster: Cluster) -> None:
     wait_delivered(cluster)
     index = check_replicas(cluster)
     total = ledger.check_cloud(cluster_id)
-    check_equal("devices registered", len(cluster.cloud.devices("registered")), 1)
+    check_equal("modules", cluster.cloud.modules(), [cluster.registration()["device_id"]])
     save_at_boot(cluster.followers()[0])
     print(f"two of three lost: lineage 2, {total} records, each once; replicas agree at {index}", flush=True)
 
@@ -255,8 +254,7 @@ def restore(node, path, key, *arguments, expect=0):
 def test_a_snapshot_outlives_every_node(world: World, cluster: Cluster) -> None:
     """A snapshot is saved under load; every node is lost; a fresh one goes on with it."""
     seed = 21
-    cluster.register()
-    cluster.add_credentials()
+    cluster.register_relay()
     ledger = Ledger(cluster)
     cluster_id = cluster.call("cluster.status")["cluster_id"]
     path, key = os.path.join(world.directory, "office.snapshot"), os.path.join(world.directory, "recovery.key")

@@ -154,7 +154,7 @@ def test_the_limit_waits_after_resuming(world: World) -> None:
 
 def test_a_pending_deregistration_waits(world: World) -> None:
     """It was completed after the snapshot, and the relay was registered again."""
-    cluster = Cluster(world, 1, sse_url="")
+    cluster = Cluster(world, 1)
     cluster.form()
     node, cloud = cluster.nodes[0], cluster.cloud
     path, key = (os.path.join(world.directory, name) for name in ("snapshot", "key"))
@@ -174,7 +174,7 @@ def test_a_pending_deregistration_waits(world: World) -> None:
     node.muster("registration", "register", "--yes")
     node.kill()
 
-    heir = Node(world, "heir", cloud, sse_url="")
+    heir = Node(world, "heir", cloud)
     heir.start()
     cluster.wait_standalone(heir)
     heir.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")

@@ -77,7 +77,7 @@ class Access:
         self.appliance = appliance
         self.state = appliance.state
         # The appliance's plain port answers no CONNECT, so a call through this proxy would fail.
-        self.cluster = Cluster(world, 2, sse_url="", cloud_proxy=appliance.endpoint("plain_rest"))
+        self.cluster = Cluster(world, 2, cloud_proxy=appliance.endpoint("plain_rest"))
         self.a, self.b = self.cluster.nodes
         self.a.start()
         self.b.start()

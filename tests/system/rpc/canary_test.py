@@ -18,6 +18,7 @@ import threading
 
 from testenv.canary import Search, dumped_memory, search_memory
 from testenv.cluster import PASSING, Cluster, World
+from testenv.connector import Neighbour, registration_token
 from testenv.graph import Graph
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.raft_log import compressed_entry
@@ -115,10 +116,17 @@ def test_the_watcher_sees_arguments(world):
     watcher.stop()
 
 
+def plant_token(search):
+    token = registration_token()
+    search.plant("a registration token", token.encode())
+    search.plant("a registration token, as bytes", bytes.fromhex(token))
+    return token
+
+
 def work(world, search):
     """The main job, with every kind of secret."""
     graph = Graph(world)
-    cluster = Cluster(world, 3, snapshot_after_mib=1, **graph.settings)
+    cluster = Cluster(world, 3, kind=Neighbour, snapshot_after_mib=1, **graph.settings)
     cluster.PASSWORD = PASSWORD
     search.plant("the client password", PASSWORD.encode())
     tokens = []
@@ -131,21 +139,15 @@ def work(world, search):
             world.cli_outputs.pop()  # That a token is shown once is its purpose.
         return code, out, err
     world.muster = muster
-    registration_token = cluster.cloud.registration_token
-
-    def new_registration_token(**fields):
-        token = registration_token(**fields)
-        search.plant("a registration token", token.encode())
-        search.plant("a registration token, as bytes", bytes.fromhex(token))
-        return token
-    cluster.cloud.registration_token = new_registration_token
 
     cluster.form()
     for token in tokens:
         search.plant("a join token", token.encode())
         raw = base64.urlsafe_b64decode(token.split(".", 1)[1] + "===")
         search.plant("the secret of a join token", raw[8:40])
-    cluster.register()
+    cluster.leader().muster("registration", "enable", "AMERICAS", "--through", "connector")
+    cluster.leader().muster("registration", "register", "--token-file", "-", secret=plant_token(search))
+    cluster.call("export.enable", {"all": True})
     cluster.add_credentials()
     search.plant("the key for Microsoft 365", RSA_KEY_HEAD)
     graph.connect(cluster.followers()[0])
@@ -159,13 +161,13 @@ def work(world, search):
     first.start()
     cluster.call("credentials.verify", {"name": "main"})
     cluster.leader().muster("registration", "deregister", "--yes")
-    token = cluster.cloud.registration_token()
+    token = plant_token(search)
     cluster.followers()[0].muster("registration", "register", "--token-file", "-", secret=token)
     cluster.wait_registration("registered")
     ledger.feed(500, 2).join()
     wait_delivered(cluster)
     rotate(cluster, search)
-    mistakes(cluster)
+    mistakes(cluster, search)
     for node in cluster.nodes:
         world.muster(node, "doctor")
         for command in (("status",), ("cluster", "key"), ("describe",), ("cluster", "members"),
@@ -199,10 +201,10 @@ def rotate(cluster, search):
     search_memory(cluster, search)
 
 
-def mistakes(cluster):
+def mistakes(cluster, search):
     """Wrong uses that are answered with an error: it must not repeat what was given."""
     leader = cluster.leader()
-    token = cluster.cloud.registration_token()
+    token = plant_token(search)
     leader.muster("registration", "register", "--token-file", "-", secret=token, expect=3)
     leader.muster("registration", "register", "--token-file", "-", secret=token + "g", expect=2)
     leader.muster("credentials", "add", "main", "--client-id", "x", "--password-file", "-", secret=PASSWORD, expect=3)

@@ -14,8 +14,6 @@ import time
 import pytest
 
 from testenv.appliance import Appliance
-from testenv.cloud import Cloud
-from testenv.cloud_client import CloudClient
 from testenv.cluster import Cluster, World
 from testenv.page import begin
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
@@ -23,14 +21,6 @@ from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASSWORD = "a long one for the guide, 31d9"
 DOMAINS = ("payroll-notice-center.example", "parcel-tracking.example", "invoice-desk.example")
-
-
-class GatewayClient(CloudClient):
-    """A gateway's own way to the cluster's cloud."""
-
-    def __init__(self, cloud: Cloud) -> None:
-        self.folder = cloud.directory
-        self.endpoints = cloud.endpoints
 
 
 class Outside:
@@ -41,7 +31,6 @@ class Outside:
         self.cloud = self.cluster.cloud
         self.node = self.cluster.nodes[0]
         self.gateways = {name: Appliance(world, name, f"564D0A1B-000{name[-1]}") for name in ("mx1", "mx2")}
-        self.devices: dict[str, str] = {}
 
     def install(self) -> None:
         self.cluster.form()
@@ -69,16 +58,13 @@ class Outside:
                 "verdicts": ["antivirus positive 'EICAR'"], "observables": [{"type": "domain", "value": domain}]}
 
     def register(self, name: str) -> None:
-        self.devices[name] = GatewayClient(self.cloud).device(self.gateways[name].serial)[0]
         self.gateways[name].state(registration="registered")
 
     def deregister(self, name: str) -> None:
-        self.cloud.post(f"/devices/{self.devices.pop(name)}/delete", {})
         self.gateways[name].state(registration="not_registered")
 
     def check_registered(self, *names: str) -> None:
         serials = [self.gateways[name].serial for name in names]
-        check_equal("the cloud's devices", [one["serial"] for one in self.cloud.devices("registered")], serials)
         for node in self.cluster.nodes:
             status = node.call("registration.status")
             check_equal(f"what {node.name} calls registered",

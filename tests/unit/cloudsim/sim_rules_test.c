@@ -110,7 +110,8 @@ static void test_fault_scripts_refused(void **state)
 
 static bool fires(struct sim_faults *faults, const char *method, const char *path)
 {
-    return sim_faults_on_request(faults, SIM_SSE, SIM_EU, slice_of(method), slice_of(path)) != NULL;
+    return sim_faults_on_request(faults, SIM_VISIBILITY, SIM_EU, slice_of(method),
+                                 slice_of(path)) != NULL;
 }
 
 static void test_fault_nth_and_count(void **state)
@@ -119,17 +120,18 @@ static void test_fault_nth_and_count(void **state)
     uint64_t id;
     (void)state;
     sim_faults_init(&faults);
-    CHECK_OK(sim_faults_add(&faults,
-                            slice_of("{\"action\":\"reset\",\"family\":\"sse\",\"region\":\"eu\","
-                                     "\"method\":\"GET\",\"path\":\"/a\",\"nth\":2,\"count\":2}"),
-                            &id));
+    CHECK_OK(
+        sim_faults_add(&faults,
+                       slice_of("{\"action\":\"reset\",\"family\":\"visibility\",\"region\":\"eu\","
+                                "\"method\":\"GET\",\"path\":\"/a\",\"nth\":2,\"count\":2}"),
+                       &id));
     CHECK(!fires(&faults, "POST", "/a"));
     CHECK(!fires(&faults, "GET", "/b"));
     CHECK(!fires(&faults, "GET", "/a1"));
     CHECK(fires(&faults, "GET", "/a2"));
     CHECK(fires(&faults, "GET", "/a"));
     CHECK(!fires(&faults, "GET", "/a"));
-    CHECK(sim_faults_on_connection(&faults, SIM_SSE, SIM_EU) == NULL);
+    CHECK(sim_faults_on_connection(&faults, SIM_VISIBILITY, SIM_EU) == NULL);
     sim_faults_release(&faults);
 }
 

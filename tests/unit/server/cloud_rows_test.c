@@ -8,10 +8,7 @@
 
 #include "base/hex.h"
 #include "base/secret.h"
-#include "base/x509.h"
 #include "ctia.h"
-#include "exchange.h"
-#include "exchange_error.h"
 #include "json_read.h"
 #include "oauth_grant.h"
 #include "outbox_rows.h"
@@ -244,63 +241,6 @@ static void test_import_answers(void **state)
     }
 }
 
-static void test_device_answers(void **state)
-{
-    static const struct {
-        const char *name;
-        enum exchange_kind kind;
-        unsigned code;
-        const char *body;
-        enum exchange_result result;
-        const char *words;
-    } rows[] = {
-        {"accepted", EXCHANGE_REGISTER, 202,
-         "{\"registration_id\":\"reg-1\",\"status\":\"in_progress\"}", EXCHANGE_IN_PROGRESS, ""},
-        {"an id that is a path", EXCHANGE_REGISTER, 202,
-         "{\"registration_id\":\"../x\",\"status\":\"in_progress\"}", EXCHANGE_FAILED, "readable"},
-        {"registered without a certificate", EXCHANGE_POLL, 200,
-         "{\"registration_id\":\"reg-1\",\"status\":\"registered\",\"device_id\":\"d\"}",
-         EXCHANGE_FAILED, "readable"},
-        {"failed there", EXCHANGE_POLL, 200,
-         "{\"registration_id\":\"r\",\"status\":\"failed\",\"error\":{\"code\":\"enrolment_"
-         "failed\"}}",
-         EXCHANGE_REFUSED, "new token"},
-        {"expired", EXCHANGE_REGISTER, 401, "{\"error\":{\"code\":\"token_expired\"}}",
-         EXCHANGE_REFUSED, "new one in the portal"},
-        {"an unknown code", EXCHANGE_REGISTER, 400,
-         "{\"error\":{\"code\":\"odd\",\"message\":\"words of theirs\"}}", EXCHANGE_REFUSED,
-         "words of theirs"},
-        {"no such service", EXCHANGE_REGISTER, 404, "<html>", EXCHANGE_REFUSED, "endpoints"},
-        {"a page for a deletion", EXCHANGE_DELETE, 404, "<html>", EXCHANGE_FAILED, "endpoints"},
-        {"deleted already", EXCHANGE_DELETE, 404, "{\"error\":{\"code\":\"device_not_found\"}}",
-         EXCHANGE_GONE, "portal"},
-        {"a page instead of a deletion", EXCHANGE_DELETE, 200, "<html>", EXCHANGE_FAILED, ""},
-        {"heartbeat", EXCHANGE_HEARTBEAT, 204, "", EXCHANGE_DONE, ""},
-        {"heartbeat of a deleted device", EXCHANGE_HEARTBEAT, 410,
-         "{\"error\":{\"code\":\"device_deregistered\"}}", EXCHANGE_GONE, "portal"},
-        {"too many", EXCHANGE_REGISTER, 429, "{\"error\":{\"code\":\"too_many_requests\"}}",
-         EXCHANGE_FAILED, ""},
-        {"unavailable", EXCHANGE_POLL, 503, "<html>", EXCHANGE_FAILED, "http_503"},
-        {"a page instead of a list", EXCHANGE_LIST, 200, "<html>", EXCHANGE_FAILED, ""},
-        {"an empty list", EXCHANGE_LIST, 200, "{\"devices\":[]}", EXCHANGE_DONE, ""},
-    };
-    (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct http_response response = response_of(rows[i].code, rows[i].body);
-        struct exchange_answer answer;
-        json_t *value = json_read(response.body);
-        check_row(rows[i].name);
-        exchange_answer_read(rows[i].kind, &response, value, &answer);
-        CHECK_U64(answer.result, rows[i].result);
-        CHECK(strstr(answer.reason.message, rows[i].words) != NULL);
-        json_decref(value);
-    }
-    /* A page that is not there says nothing of the token. */
-    CHECK(exchange_error_ends_token(slice_of("token_used")));
-    CHECK(!exchange_error_ends_token(slice_of("http_404")));
-    CHECK(!exchange_error_ends_token(slice_of("connector_context")));
-}
-
 static void test_token_answers(void **state)
 {
     static const struct {
@@ -369,45 +309,30 @@ static void test_organisation_of_a_token(void **state)
 static void test_answers_too_long(void **state)
 {
     static char many[STORE_SCOPES_SIZE_MAX + 2];
-    const struct x509_subject subject = {.common_name = slice_of("device"),
-                                         .serial = slice_of("A"),
-                                         .not_after_ms = UINT64_C(1900000000000)};
     const struct http_response response = response_of(200, "");
-    struct secret key = {0};
-    struct buffer pem = {0};
     struct oauth_answer granted;
-    struct exchange_answer registered;
     (void)state;
     memset(many, 'a', sizeof many - 1);
-    CHECK_OK(x509_make_key(&key));
-    CHECK_OK(x509_make_ca(secret_slice(&key), &subject, &pem));
     for (size_t size = STORE_SCOPES_SIZE_MAX; size <= STORE_SCOPES_SIZE_MAX + 1; size++) {
         json_t *value = json_pack("{s:s, s:s%}", "access_token", "t", "scope", many, size);
         oauth_answer_read(&response, value, REGION_EUROPE, &granted);
         CHECK_U64(granted.result, size > STORE_SCOPES_SIZE_MAX ? OAUTH_FAILED : OAUTH_GRANTED);
         json_decref(value);
     }
-    for (size_t size = STORE_ID_SIZE_MAX; size <= STORE_ID_SIZE_MAX + 1; size++) {
-        json_t *value = json_pack("{s:s, s:s, s:s, s:s%, s:{s:s%}}", "registration_id", "r",
-                                  "status", "registered", "device_id", "d", "certificate", pem.data,
-                                  pem.size, "tenant", "id", many, size);
-        exchange_answer_read(EXCHANGE_POLL, &response, value, &registered);
-        CHECK_U64(registered.result,
-                  size > STORE_ID_SIZE_MAX ? EXCHANGE_FAILED : EXCHANGE_REGISTERED);
-        json_decref(value);
-    }
-    secret_release(&key);
-    buffer_release(&pem);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_regions),          cmocka_unit_test(test_scopes),
-        cmocka_unit_test(test_retry_after),      cmocka_unit_test(test_sightings),
-        cmocka_unit_test(test_omitted_words),    cmocka_unit_test(test_import_answers),
-        cmocka_unit_test(test_device_answers),   cmocka_unit_test(test_token_answers),
-        cmocka_unit_test(test_answers_too_long), cmocka_unit_test(test_organisation_of_a_token),
+        cmocka_unit_test(test_regions),
+        cmocka_unit_test(test_scopes),
+        cmocka_unit_test(test_retry_after),
+        cmocka_unit_test(test_sightings),
+        cmocka_unit_test(test_omitted_words),
+        cmocka_unit_test(test_import_answers),
+        cmocka_unit_test(test_token_answers),
+        cmocka_unit_test(test_answers_too_long),
+        cmocka_unit_test(test_organisation_of_a_token),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -96,7 +96,7 @@ static void test_passwords(void **state)
         {"a proxy", "cloud_proxy", "http://bob:hunter2@192.0.2.1:3128", "login_file"},
         {"a proxy without http://", "cloud_proxy", "bob:hunter2@192.0.2.1:3128", "login_file"},
         {"a proxy with a user", "cloud_proxy", "http://hunter2@192.0.2.1:3128", "login_file"},
-        {"a URL", "sse_url", "https://bob:hunter2@192.0.2.1", "without a user and password"},
+        {"a URL", "ctia_url", "https://bob:hunter2@192.0.2.1", "without a user and password"},
         {"an address", "contact", "bob:hunter2@192.0.2.1", "without a user and password"},
     };
     (void)state;

@@ -4,14 +4,10 @@
  *     in   L F  leader, follower     T  the timer is due    y N  proposal applied, or not
  *          b d  the store: registering, deregistering       C  something was applied
  *          i    in progress     r  registered     x  refused    g  gone     e  failed    o  done
- *          v    refused: the certificate is dead  s  the serial is listed   S  two minutes pass
- *          u    refused: suspended                w  another device's certificate
- *          m    the registration is that of a relay
- *          A    two thirds of the certificate's life are over
- *     out  R P H D L  register, poll, heartbeat, delete, list       c  cancelled
- *          K    renew the certificate
+ *          u    refused: the module is disabled   m  the registration is that of a relay
+ *     out  R H D  register, heartbeat, delete     c  cancelled
  *          n C F G    note, complete, fail, deregistration complete
- *          h    note with a code: the export holds       k  the request for a renewal
+ *          h    note with a code: the cloud refuses the registration
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -23,8 +19,6 @@
 #include "scratch.h"
 #include "store/command.h"
 
-#define LIFE_MS (UINT64_C(365) * 86400000) /* Of a certificate. */
-
 struct world {
     struct registrar registrar;
     struct registration_view view;
@@ -35,7 +29,6 @@ struct world {
     struct command proposed;
     char proposed_error[STATUS_MESSAGE_SIZE];
     char proposed_code[EXCHANGE_CODE_SIZE];
-    bool forgotten;
     struct buffer log;
 };
 
@@ -64,30 +57,19 @@ static struct status view(void *context, struct arena *arena, struct registratio
     return OK;
 }
 
-static struct status call(void *context, enum exchange_kind kind,
-                          const struct registration_view *intent)
+static struct status call(void *context, const struct registration_view *intent)
 {
     static const char letters[] = {
-        [EXCHANGE_REGISTER] = 'R', [EXCHANGE_POLL] = 'P', [EXCHANGE_HEARTBEAT] = 'H',
-        [EXCHANGE_DELETE] = 'D',   [EXCHANGE_LIST] = 'L', [EXCHANGE_RENEW] = 'K',
-    };
+        [EXCHANGE_REGISTER] = 'R', [EXCHANGE_HEARTBEAT] = 'H', [EXCHANGE_DELETE] = 'D'};
+    struct world *world = context;
     (void)intent;
-    note(context, letters[kind]);
+    note(world, letters[world->registrar.calling]);
     return OK;
 }
 
 static void cancel(void *context)
 {
     note(context, 'c');
-}
-
-static struct status begin_renewal(void *context, const struct registration_view *intent)
-{
-    struct world *world = context;
-    (void)intent;
-    world->proposed = (struct command){.type = COMMAND_REGISTRATION_RENEW};
-    note(world, 'k');
-    return OK;
 }
 
 static struct status propose(void *context, const struct command *command)
@@ -106,7 +88,6 @@ static struct status propose(void *context, const struct command *command)
     } else if (command->type == COMMAND_REGISTRATION_FAIL) {
         note(world, 'F');
     } else {
-        world->forgotten = command->body.deregistration_complete.forgotten;
         note(world, 'G');
     }
     return OK;
@@ -130,7 +111,6 @@ static const struct registrar_ops ops = {
     .random = no_random,
     .view = view,
     .call = call,
-    .begin_renewal = begin_renewal,
     .cancel = cancel,
     .propose = propose,
     .start_timer = start_timer,
@@ -142,23 +122,16 @@ static void apply(struct world *world)
 {
     switch ((int)world->proposed.type) {
     case COMMAND_REGISTRATION_NOTE:
-        if (world->proposed.body.registration_note.registration_id.size > 0) {
-            world->view.registration_id = slice_of("reg-1");
-        }
         (void)memcpy(world->error, world->proposed_error, sizeof world->error);
         world->view.error = slice_of(world->error);
         (void)memcpy(world->code, world->proposed_code, sizeof world->code);
         world->view.error_code = slice_of(world->code);
         break;
-    case COMMAND_REGISTRATION_RENEW: world->view.renewal_csr = slice_of("csr"); break;
     case COMMAND_REGISTRATION_COMPLETE:
         world->view.state = REGISTRATION_REGISTERED;
         world->view.error = (struct slice){0};
         world->view.error_code = (struct slice){0};
-        world->view.renewal_csr = (struct slice){0};
         world->view.device_id = slice_of("dev-1");
-        world->view.renewed_ms = world->now_ms;
-        world->view.not_after_ms = world->now_ms + LIFE_MS;
         break;
     case COMMAND_REGISTRATION_FAIL: world->view.state = REGISTRATION_FAILED; break;
     default: world->view.state = REGISTRATION_ENABLED; break;
@@ -171,27 +144,21 @@ static void answer(struct world *world, char letter)
     static const struct {
         char letter;
         enum exchange_result result;
-        bool listed;
         const char *code;
     } rows[] = {
-        {'i', EXCHANGE_IN_PROGRESS, false, ""},
-        {'r', EXCHANGE_REGISTERED, false, ""},
-        {'x', EXCHANGE_REFUSED, false, "token_expired"},
-        {'v', EXCHANGE_REFUSED, false, "certificate_revoked"},
-        {'u', EXCHANGE_REFUSED, false, "device_suspended"},
-        {'w', EXCHANGE_REGISTERED, false, ""},
-        {'g', EXCHANGE_GONE, false, "device_not_found"},
-        {'e', EXCHANGE_FAILED, false, "http_503"},
-        {'o', EXCHANGE_DONE, false, ""},
-        {'s', EXCHANGE_DONE, true, ""},
+        {'i', EXCHANGE_IN_PROGRESS, ""},
+        {'r', EXCHANGE_REGISTERED, ""},
+        {'x', EXCHANGE_REFUSED, "connector_token"},
+        {'u', EXCHANGE_REFUSED, "module_disabled"},
+        {'g', EXCHANGE_GONE, ""},
+        {'e', EXCHANGE_FAILED, "http_503"},
+        {'o', EXCHANGE_DONE, ""},
     };
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].letter == letter) {
             struct exchange_answer answer_of = {
                 .result = rows[i].result,
-                .listed = rows[i].listed,
-                .registration_id = slice_of(letter == 'i' ? "reg-1" : ""),
                 .device_id = slice_of(letter == 'r' ? "dev-1" : ""),
                 .reason = fail(STATUS_IO, "words"),
             };
@@ -209,14 +176,12 @@ static void step(struct world *world, char letter)
     case 'L': registrar_on_leader(&world->registrar); return;
     case 'F': registrar_on_follower(&world->registrar); return;
     case 'C': registrar_on_change(&world->registrar); return;
-    case 'S': world->now_ms += REGISTRAR_STUCK_MS + 1; return;
-    case 'A': world->now_ms += LIFE_MS / 3 * 2 + 1; return;
     case 'm': world->view.through = slice_of("relay"); return;
     case 'y': apply(world); return;
     case 'N': registrar_on_proposed(&world->registrar, false); return;
     case 'b':
         world->view = (struct registration_view){
-            .state = REGISTRATION_REGISTERING, .epoch = 1, .since_ms = world->now_ms};
+            .state = REGISTRATION_REGISTERING, .epoch = 1, .through = slice_of("connector")};
         registrar_on_change(&world->registrar);
         return;
     case 'd':
@@ -241,49 +206,35 @@ static const struct {
     const char *name;
     const char *in;
     const char *out;
-    bool forgotten;
 } rows[] = {
-    {"nothing to do", "L", "", false},
-    {"registers, then lives", "LbiyTryoT", "RnPCHH", false},
-    {"registered at once", "Lbry", "RCH", false},
-    {"not the leader", "b", "", false},
-    {"a new leader does not ask for a relay's module at once", "bmLC", "", false},
-    {"a new leader asks for it once it would be listed", "bmLTry", "RCH", false},
-    {"refused", "LbxyC", "RF", false},
-    {"refused while polled", "LbiyTxy", "RnPF", false},
-    {"not reached, again with the same token", "LbeyTry", "RnRCH", false},
-    {"not reached twice: each attempt is told", "LbeyTeyTry", "RnRnRCH", false},
-    {"the reply was lost, the next leader resumes", "LbFLry", "RcRCH", false},
-    {"deposed while polling", "LbiyTFLry", "RnPcPCH", false},
-    {"the cloud forgot the registration id", "LbiyTgyTry", "RnPnRCH", false},
-    {"in progress, in progress", "LbiyTiTiTry", "RnPPPCH", false},
-    {"stuck: said once", "LbiySTiyTiTry", "RnPnPPCH", false},
-    {"the completion was not applied", "LbrNTry", "RCRCH", false},
-    {"deposed while proposing", "LbrFN", "RC", false},
-    {"deposed while proposing, and applied", "LbrFyL", "RCH", false},
-    {"heartbeat fails and recovers", "LbryeyToyT", "RCHnHnH", false},
-    {"heartbeats fail: said once", "LbryeyTeTo", "RCHnHHn", false},
-    {"deleted in the portal: said once, the export holds", "LbrygyTgT", "RCHhHH", false},
-    {"suspended in the portal, and resumed", "LbryuyTuToyT", "RCHhHHnH", false},
-    {"suspended, not reached: it holds on", "LbryuyTeTeToy", "RCHhHHHn", false},
-    {"suspended, the next leader: it holds on", "LbryuyFLeToy", "RCHhHHn", false},
-    {"the certificate is dead", "LbryvyTv", "RCHhH", false},
-    {"deregisters what was suspended", "LbryuydoTgy", "RCHhDDG", false},
-    {"renews when two thirds are over", "LbryoATyryoT", "RCHkKCHH", false},
-    {"renews after having been powered off", "LbryoFALyryo", "RCHkKCH", false},
-    {"too late: the export holds", "LbryoATyvyTvyTvT", "RCHkKnHhKH", false},
-    {"a renewal is not reached: a heartbeat in between", "LbryoATyeyToTryo", "RCHkKnHKCH", false},
-    {"a renewal whose reply was lost: the same request", "LbryoATyFLryo", "RCHkKcKCH", false},
-    {"a renewal of another device's certificate", "LbryoATywyToTryo", "RCHkKnHKCH", false},
-    {"the request is not applied: a heartbeat, again", "LbryoATNTyryo", "RCHkkKCH", false},
-    {"the renewal is not applied: a heartbeat, again", "LbryoATyrNToTryo", "RCHkKCHKCH", false},
-    {"killed before the renewal's request is applied", "LbryoATFNLyryo", "RCHkkKCH", false},
-    {"deregisters", "LbryodoTgy", "RCHDDG", false},
-    {"deregisters what was deleted in the portal", "Lbryodgy", "RCHDG", true},
-    {"deregistration not reached, again", "LbryodeyTgy", "RCHDnDG", true},
-    {"deregistration not reached, the next leader ends it", "LbryodeyFLoTgy", "RCHDnDDG", false},
-    {"the intent changes under way", "Lbrydogy", "RCHDG", true},
-    {"the certificate is dead: until it is not listed", "LbryodvyTsyToy", "RCHDnLnLG", true},
+    {"nothing to do", "L", ""},
+    {"registers, then lives", "LbiTryoT", "RRCHH"},
+    {"registered at once", "Lbry", "RCH"},
+    {"not the leader", "b", ""},
+    {"a new leader does not ask for a relay's module at once", "bmLC", ""},
+    {"a new leader asks for it once it would be listed", "bmLTry", "RCH"},
+    {"refused", "LbxyC", "RF"},
+    {"refused while it was in progress", "LbiTxy", "RRF"},
+    {"not reached, again", "LbeyTry", "RnRCH"},
+    {"not reached twice: each attempt is told", "LbeyTeyTry", "RnRnRCH"},
+    {"the reply was lost, the next leader resumes", "LbFLry", "RcRCH"},
+    {"deposed while it was in progress", "LbiTFLry", "RRcRCH"},
+    {"in progress, in progress", "LbiTiTiTry", "RRRRCH"},
+    {"the completion was not applied", "LbrNTry", "RCRCH"},
+    {"deposed while proposing", "LbrFN", "RC"},
+    {"deposed while proposing, and applied", "LbrFyL", "RCH"},
+    {"heartbeat fails and recovers", "LbryeyToyT", "RCHnHnH"},
+    {"heartbeats fail: said once", "LbryeyTeTo", "RCHnHHn"},
+    {"a heartbeat in progress ends no trouble", "LbryeyTiToy", "RCHnHHn"},
+    {"disabled in the portal, and enabled", "LbryuyTuToyT", "RCHhHHnH"},
+    {"disabled, not reached: it holds on", "LbryuyTeTeToy", "RCHhHHHn"},
+    {"disabled, the next leader: it holds on", "LbryuyFLeToy", "RCHhHHn"},
+    {"deregisters what was disabled", "Lbryuydgy", "RCHhDG"},
+    {"deregisters", "LbryodiTgy", "RCHDDG"},
+    {"deregistration not reached, again", "LbryodeyTgy", "RCHDnDG"},
+    {"deregistration refused, again", "LbryodxyTgy", "RCHDnDG"},
+    {"deregistration not reached, the next leader ends it", "LbryodeyFLiTgy", "RCHDnDDG"},
+    {"the intent changes under way", "Lbrydogy", "RCHDG"},
 };
 
 static void test_scripts(void **state)
@@ -297,7 +248,6 @@ static void test_scripts(void **state)
             step(&world, *at);
         }
         CHECK_SLICE(buffer_slice(&world.log), slice_of(rows[i].out));
-        CHECK_U64(world.forgotten, rows[i].forgotten);
         buffer_release(&world.log);
     }
 }

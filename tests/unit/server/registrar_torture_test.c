@@ -14,7 +14,7 @@
 #include "store/command.h"
 
 #define STEPS_MAX 1000
-#define POLLS 2 /* Until the cloud has made the device. */
+#define POLLS 2 /* Until the connector program has made the device. */
 
 enum operation {
     OPERATION_VIEW,
@@ -43,7 +43,6 @@ struct world {
     bool proposed;
     enum command_type type;
     char note[STATUS_MESSAGE_SIZE]; /* Of the proposal. */
-    bool note_id;
     /* The cloud. */
     unsigned devices_made;
     unsigned polls;
@@ -88,8 +87,7 @@ static struct status view(void *context, struct arena *arena, struct registratio
     return fails(world, OPERATION_VIEW) ? fail(STATUS_IO, "view") : OK;
 }
 
-static struct status call(void *context, enum exchange_kind kind,
-                          const struct registration_view *intent)
+static struct status call(void *context, const struct registration_view *intent)
 {
     struct world *world = context;
     (void)intent;
@@ -98,7 +96,7 @@ static struct status call(void *context, enum exchange_kind kind,
         return fail(STATUS_NO_MEMORY, "call");
     }
     world->called = true;
-    world->kind = kind;
+    world->kind = world->registrar.calling;
     return OK;
 }
 
@@ -121,7 +119,6 @@ static struct status propose(void *context, const struct command *command)
     if (command->type == COMMAND_REGISTRATION_NOTE) {
         CHECK(
             slice_to_text(command->body.registration_note.error, world->note, sizeof world->note));
-        world->note_id = command->body.registration_note.registration_id.size > 0;
     }
     return OK;
 }
@@ -154,11 +151,8 @@ static const struct registrar_ops ops = {
 
 static enum exchange_result cloud_does(struct world *world)
 {
-    if (world->kind == EXCHANGE_REGISTER) { /* The same token and CSR: the same device. */
+    if (world->kind == EXCHANGE_REGISTER) { /* Asked again, it makes no second device. */
         world->devices_made = 1;
-    }
-    if (world->kind == EXCHANGE_REGISTER || world->kind == EXCHANGE_POLL) {
-        CHECK(world->devices_made == 1);
         return world->polls++ < POLLS ? EXCHANGE_IN_PROGRESS : EXCHANGE_REGISTERED;
     }
     if (world->kind == EXCHANGE_HEARTBEAT) {
@@ -168,7 +162,7 @@ static enum exchange_result cloud_does(struct world *world)
     CHECK(world->kind == EXCHANGE_DELETE);
     world->gone = world->gone || world->deleting;
     world->deleting = true;
-    return world->gone ? EXCHANGE_GONE : EXCHANGE_DONE;
+    return world->gone ? EXCHANGE_GONE : EXCHANGE_IN_PROGRESS;
 }
 
 static void answer(struct world *world)
@@ -181,9 +175,6 @@ static void answer(struct world *world)
     if (fails(world, OPERATION_ANSWER)) {
         said.result = EXCHANGE_FAILED;
     }
-    if (said.result == EXCHANGE_IN_PROGRESS) {
-        said.registration_id = slice_of("reg-1");
-    }
     registrar_on_answer(&world->registrar, &said);
 }
 
@@ -195,7 +186,6 @@ static void apply(struct world *world)
     if (world->type == COMMAND_REGISTRATION_NOTE) {
         (void)memcpy(world->error, world->note, sizeof world->error);
         now->error = slice_of(world->error);
-        now->registration_id = world->note_id ? slice_of("reg-1") : now->registration_id;
     } else if (world->type == COMMAND_REGISTRATION_COMPLETE) {
         world->completions++;
         now->state = REGISTRATION_REGISTERED;
@@ -260,7 +250,9 @@ static void torture_operation(enum operation operation, int times)
     for (; fired > 0; after++) {
         struct world world = {
             .now_ms = 1000000,
-            .view = {.state = REGISTRATION_REGISTERING, .epoch = 1, .since_ms = 1000000},
+            .view = {.state = REGISTRATION_REGISTERING,
+                     .epoch = 1,
+                     .through = slice_of("connector")},
             .failing = operation,
             .after = after,
             .times = times,

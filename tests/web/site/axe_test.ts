@@ -41,7 +41,7 @@ test('axe: a new cluster', async () => {
   await site.beginEmpty();
   await check('overview', 'main a');
   await check('reports', '.launch', page => page.click('.launch'));
-  await site.call('registration.enable', { region: 'AMERICAS' });
+  await site.call('registration.enable', { region: 'AMERICAS', through: 'connector' });
   await check('cloud', 'input[type=password]');
 });
 

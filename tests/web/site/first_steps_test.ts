@@ -50,15 +50,14 @@ test('first steps: without an API client reports work, verdicts are left out, an
 for (const { name: by, press, write } of hands) {
   test(`first steps: an administrator registers the cluster, by ${by}`, async () => {
     await site.willChange({ connected: false });
-    await site.call('registration.enable', { region: 'AMERICAS' });
-    const { token } = await site.cloud<{ token: string }>('/registration-tokens', { region: 'nam' });
+    await site.call('registration.enable', { region: 'AMERICAS', through: 'connector' });
+    const token = crypto.randomUUID().replaceAll('-', '');
     await site.visit({}, async page => {
       await press(page.getByRole('link', { name: 'Cloud service' }));
-      await page.getByText('This also enables the export').waitFor();
       await write(page.getByLabel('Registration token'), token);
       await press(page.getByRole('button', { name: 'Register', exact: true }));
       await page.getByText('mx1, serial 564D0A1B2C3D-MX1, on behalf of the whole cluster (machine mode)').waitFor();
-      assert.deepEqual(site.calls('registration.register'), [{ token, mode: 'machine' }]);
+      assert.deepEqual(site.calls('registration.register'), [{ token, mode: 'machine', deadline_ms: 30_000 }]);
     });
   });
 

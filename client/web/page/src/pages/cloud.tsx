@@ -285,7 +285,7 @@ function Instructions({ method, node }: { method: Partial<RegistrationMethod>; n
   return (
     <>
       <p class="dim">{t('step_register_about', { node })}</p>
-      {method.enables_export ? <p>{t('register_exports')}</p> : <p class="dim">{t('connector_first', { node })}</p>}
+      {method.name && <p class="dim">{t('connector_first', { node })}</p>}
     </>
   );
 }
@@ -649,12 +649,7 @@ function Registered({ registration }: { registration: Registration }) {
       t('machine_serial', { machine: registration.appliance || registration.machine, serial: registration.serial }),
     ],
     [t('registered_on'), registration.since ? fullDay(registration.since) : '–'],
-    registration.through
-      ? [t('through'), wayOf(registration)]
-      : [
-          t('device_certificate'),
-          registration.not_after ? t('renewed', { day: fullDay(registration.not_after) }) : '–',
-        ],
+    [t('through'), wayOf(registration) || '–'],
   ];
   return (
     <div class="middle">

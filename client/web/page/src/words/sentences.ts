@@ -961,10 +961,6 @@ export const sentences = {
     'First add an API client with the Integration scope below.',
     '先に下で Integration スコープを持つ API クライアントを追加してください。',
   ],
-  register_exports: [
-    'This also enables the export of all records, unless you have disabled it.',
-    '無効にしていない限り、全レコードのエクスポートも有効になります。',
-  ],
   register_relay: [
     'After registration, investigations in Cisco XDR can see the senders, recipients, subjects, links and attachment names of matching mail, and the full URLs of web requests, even while the export is disabled.',
     '登録後は、エクスポートが無効でも、該当するメールの送信者、受信者、件名、リンク、添付ファイル名と Web リクエストの URL 全体が Cisco XDR の調査に表示されます。',
@@ -1094,8 +1090,6 @@ export const sentences = {
     '{machine}、シリアル番号 {serial}、マシンモード',
   ],
   registered_on: ['Registered on', '登録日'],
-  device_certificate: ['Device certificate', 'デバイス証明書'],
-  renewed: ['expires {day}, renews automatically', '{day} まで、自動更新'],
   hand_over: ['Hand over to another node', '別のノードに引き継ぐ'],
   hand_over_about: [
     'Another node takes over the registration from {machine}, which can then leave the cluster.',

@@ -111,7 +111,7 @@ export function keptWords(text: string, otherwise: string, coded?: Said): Words 
 export const outcomeText = (text: string | undefined, coded: Said | undefined) =>
   isJapanese() ? codedText({ ...coded, text: text ?? '' }) : plain(text ?? '', VALUE_MAX);
 
-/* By the `error_code` of a registration, where the family device_error has none. */
+/* By the `error_code` of a registration, for an error that was stored with only that. */
 const registrationErrors = new Map<string, Code>([
   ['connector_token', 'connector_token_refused'],
   ['module_disabled', 'relay_module_off'],
@@ -119,10 +119,7 @@ const registrationErrors = new Map<string, Code>([
   ['module_forbidden', 'relay_module_scope'],
 ]);
 
-/* Of a registration's error that was stored with only the cloud's code. */
-const registrationCode = (error_code = '') => registrationErrors.get(error_code) ?? `device_error.${error_code}`;
-
 export function registrationWords({ error, error_code, error_coded }: Registration): Words {
-  const coded = error_coded?.code ? error_coded : { code: registrationCode(error_code) };
+  const coded = error_coded?.code ? error_coded : { code: registrationErrors.get(error_code ?? '') ?? '' };
   return keptWords(error, 'Cisco XDR とのやり取りでエラーが発生しました。', coded);
 }
