@@ -37,7 +37,7 @@ STATED = {"token_id": 1, "name": 4, "serial": 5, "model": 6, "version": 7, "peer
 
 def knock(node, certificate):
     """The kind of frame that a member's replication port answers to a greeting (consensus/peers/peer_frame.h)."""
-    hello = struct.pack("<IHBB", 0x7274736D, 1, 1, 0)
+    hello = struct.pack("<IHBB", 0x7274736D, 3, 1, 0)
     with tls_to(node.settings["peer_listen"], certificate) as stream:
         stream.settimeout(10)
         with contextlib.suppress(OSError):  # It may have hung up already, and still said why.
