@@ -428,6 +428,7 @@ add_room(server
         musterd/life_open.c
         musterd/life_suspended.c
         musterd/process.c
+        musterd/workers.c
     USES base store consensus protocol
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::PSL PkgConfig::SSH PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
 

@@ -5,10 +5,8 @@
  */
 #include "announce.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "key_rotation.h"
@@ -39,31 +37,24 @@ struct announcer {
     bool stopped;
 };
 
-struct announcer *announcer_create(struct daemon *daemon)
+void announcer_start(struct daemon *daemon)
 {
-    struct announcer *announcer = alloc_zeroed(1, sizeof *announcer);
+    struct announcer *announcer = arena_alloc(&daemon->workers_arena, 1, sizeof *announcer);
     announcer->daemon = daemon;
     for (size_t i = 0; i < AT_ONCE; i++) {
         announcer->questions[i].announcer = announcer;
     }
-    return announcer;
+    daemon->announcer = announcer;
 }
 
-void announcer_stop(struct announcer *announcer)
+void announcer_stop(struct daemon *daemon)
 {
-    if (announcer == NULL) {
-        return;
-    }
+    struct announcer *announcer = daemon->announcer;
     announcer->stopped = true;
     for (size_t i = 0; i < AT_ONCE; i++) {
         ask_cancel(announcer->questions[i].ask);
         announcer->questions[i].ask = NULL;
     }
-}
-
-void announcer_destroy(struct announcer *announcer)
-{
-    free(announcer);
 }
 
 uint64_t announce_level(const struct config *config, struct store *store)

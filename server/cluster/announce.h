@@ -27,12 +27,9 @@ struct store;
  * version can then raise: the state refuses a level above a member's. */
 uint64_t announce_level(const struct config *config, struct store *store);
 
-struct announcer *announcer_create(struct daemon *daemon);
-
-/* Give up what is under way; NULL is ignored. What was proposed may still come back:
- * announcer_destroy() only after consensus has closed. */
-void announcer_stop(struct announcer *announcer);
-void announcer_destroy(struct announcer *announcer);
+/* Its row in musterd/workers.c. */
+void announcer_start(struct daemon *daemon);
+void announcer_stop(struct daemon *daemon);
 
 void announcer_on_tick(struct announcer *announcer);
 

@@ -6,10 +6,8 @@
 #include "doubt.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/hex.h"
@@ -58,20 +56,17 @@ struct doubt {
     char denial[RPC_TEXT_SIZE_MAX + 1];
 };
 
-struct doubt *doubt_create(struct daemon *daemon)
+void doubt_start(struct daemon *daemon)
 {
-    struct doubt *doubt = alloc_zeroed(1, sizeof *doubt);
-    doubt->daemon = daemon;
-    return doubt;
+    daemon->doubt = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->doubt);
+    daemon->doubt->daemon = daemon;
 }
 
-void doubt_destroy(struct doubt *doubt)
+void doubt_stop(struct daemon *daemon)
 {
-    if (doubt != NULL) {
-        ask_cancel(doubt->ask);
-        secret_wipe(&doubt->token, sizeof doubt->token);
-        free(doubt);
-    }
+    struct doubt *doubt = daemon->doubt;
+    ask_cancel(doubt->ask);
+    secret_wipe(&doubt->token, sizeof doubt->token);
 }
 
 static uint64_t standing_of(struct daemon *daemon, uint64_t node_id)
@@ -407,10 +402,9 @@ uint64_t doubt_refused_caller(const struct doubt *doubt)
     return is_lost && is_calling && !is_answered ? doubt->caller_id : 0;
 }
 
-void doubt_on_tick(struct doubt *doubt)
+void doubt_step(struct daemon *daemon, uint64_t now_ms)
 {
-    struct daemon *daemon = doubt->daemon;
-    uint64_t now_ms = clock_monotonic_ms();
+    struct doubt *doubt = daemon->doubt;
     uint64_t due = review_vouched(daemon, now_ms);
     if (doubt->ask != NULL || now_ms < doubt->next_ask_ms) {
         return;

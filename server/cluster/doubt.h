@@ -27,10 +27,10 @@
 struct daemon;
 struct doubt;
 
-struct doubt *doubt_create(struct daemon *daemon);
-
-/* Give up what is under way; NULL is ignored. */
-void doubt_destroy(struct doubt *doubt);
+/* Its row in musterd/workers.c. */
+void doubt_start(struct daemon *daemon);
+void doubt_step(struct daemon *daemon, uint64_t now_ms);
+void doubt_stop(struct daemon *daemon);
 
 /* An operator wants to know: a node without a leader asks about itself at the next tick. */
 void doubt_hurry(struct doubt *doubt);
@@ -55,7 +55,5 @@ bool doubt_is_removal_certain(const struct doubt *doubt);
 
 /* A node that keeps calling while this one has long had no leader, and no member to ask about it; or 0. */
 uint64_t doubt_refused_caller(const struct doubt *doubt);
-
-void doubt_on_tick(struct doubt *doubt);
 
 #endif

@@ -22,12 +22,10 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "admission.h"
 #include "base/address_scope.h"
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -87,11 +85,10 @@ static void become(struct joiner *joiner, enum joiner_state next)
     joiner->state = next;
 }
 
-struct joiner *joiner_create(struct daemon *daemon)
+void joiner_start(struct daemon *daemon)
 {
-    struct joiner *joiner = alloc_zeroed(1, sizeof *joiner);
-    joiner->daemon = daemon;
-    return joiner;
+    daemon->joiner = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->joiner);
+    daemon->joiner->daemon = daemon;
 }
 
 /* The call, if somebody waits, so that it can be answered; the joiner forgets it. */
@@ -122,21 +119,14 @@ static void drop_connection(struct joiner *joiner)
     secret_wipe(&joiner->token, sizeof joiner->token);
 }
 
-void joiner_stop(struct joiner *joiner)
+void joiner_stop(struct daemon *daemon)
 {
-    if (joiner == NULL) {
-        return;
-    }
+    struct joiner *joiner = daemon->joiner;
     joiner->stopped = true;
     ask_cancel(joiner->ask);
     join_route_cancel(joiner->route);
     answer_failure(joiner, fail_as(STATUS_UNKNOWN, CODED_STOPPING_OUTCOME_UNKNOWN()));
     drop_connection(joiner);
-}
-
-void joiner_destroy(struct joiner *joiner)
-{
-    free(joiner);
 }
 
 /* ---- Locking and unlocking ---- */

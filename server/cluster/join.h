@@ -27,12 +27,9 @@ struct identity;
 struct joiner;
 struct rpc_join;
 
-struct joiner *joiner_create(struct daemon *daemon);
-
-/* Give up what is under way and answer who waits; NULL is ignored. What was proposed may still come
- * back: joiner_destroy() only after consensus has closed. */
-void joiner_stop(struct joiner *joiner);
-void joiner_destroy(struct joiner *joiner);
+/* Its row in musterd/workers.c. */
+void joiner_start(struct daemon *daemon);
+void joiner_stop(struct daemon *daemon);
 
 /* cluster.join: answers the call. */
 void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_join *in);

@@ -24,9 +24,7 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -95,11 +93,10 @@ static void become(struct leaver *leaver, enum leaver_state next)
     leaver->state = next;
 }
 
-struct leaver *leaver_create(struct daemon *daemon)
+void leaver_start(struct daemon *daemon)
 {
-    struct leaver *leaver = alloc_zeroed(1, sizeof *leaver);
-    leaver->daemon = daemon;
-    return leaver;
+    daemon->leaver = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->leaver);
+    daemon->leaver->daemon = daemon;
 }
 
 static void give_up(struct leaver *leaver, struct status status, uint64_t error,
@@ -117,11 +114,9 @@ static void give_up_status(struct leaver *leaver, struct status status)
     give_up(leaver, status, rpc_error_of_status(status.code), slice_of(status.message));
 }
 
-void leaver_stop(struct leaver *leaver)
+void leaver_stop(struct daemon *daemon)
 {
-    if (leaver == NULL) {
-        return;
-    }
+    struct leaver *leaver = daemon->leaver;
     leaver->stopped = true;
     ask_cancel(leaver->ask);
     if (leaver->call != NULL) {
@@ -130,11 +125,6 @@ void leaver_stop(struct leaver *leaver)
         call_fail(call, fail_as(STATUS_UNKNOWN, CODED_STOPPING_OUTCOME_UNKNOWN()));
         call_release(call);
     }
-}
-
-void leaver_destroy(struct leaver *leaver)
-{
-    free(leaver);
 }
 
 /* Only a recovery or a restore gives a reason for the removal. */
@@ -435,7 +425,7 @@ void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_res
     if (failed(status)) {
         give_up_status(leaver, status);
     } else {
-        leaver_on_tick(leaver);
+        leaver_step(leaver->daemon, clock_monotonic_ms());
     }
 }
 
@@ -492,9 +482,9 @@ static void erase_if_removed(struct leaver *leaver)
     }
 }
 
-void leaver_on_tick(struct leaver *leaver)
+void leaver_step(struct daemon *daemon, uint64_t now_ms)
 {
-    const struct daemon *daemon = leaver->daemon;
+    struct leaver *leaver = daemon->leaver;
     if (leaver->state == LEAVER_IDLE) {
         erase_if_removed(leaver);
         return;
@@ -512,7 +502,7 @@ void leaver_on_tick(struct leaver *leaver)
         become(leaver, LEAVER_IDLE);
     } else if (daemon->removed) {
         go(leaver);
-    } else if (clock_monotonic_ms() < leaver->not_before_ms) {
+    } else if (now_ms < leaver->not_before_ms) {
         return;
     } else if (daemon->event.role == CONSENSUS_LEADER) {
         hand_over(leaver);

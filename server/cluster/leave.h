@@ -20,12 +20,10 @@ struct daemon;
 struct leaver;
 struct rpc_reset;
 
-struct leaver *leaver_create(struct daemon *daemon);
-
-/* Give up what is under way and answer who waits; NULL is ignored. What was proposed may still come
- * back: leaver_destroy() only after consensus has closed. */
-void leaver_stop(struct leaver *leaver);
-void leaver_destroy(struct leaver *leaver);
+/* Its row in musterd/workers.c. */
+void leaver_start(struct daemon *daemon);
+void leaver_step(struct daemon *daemon, uint64_t now_ms);
+void leaver_stop(struct daemon *daemon);
 
 /* cluster.leave: answers the call. */
 void leaver_begin(struct leaver *leaver, struct call *call);
@@ -34,8 +32,6 @@ void leaver_begin(struct leaver *leaver, struct call *call);
  * that has a leader is refused; one that has none asks the members first, and is refused unless one
  * of them says that it is gone. Answers the call. */
 void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_reset *in);
-
-void leaver_on_tick(struct leaver *leaver);
 
 /* Whether this node has erased its copy of a cluster, and has not formed or joined another. */
 bool leave_has_left(const struct daemon *daemon);

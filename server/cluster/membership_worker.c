@@ -5,9 +5,6 @@
  */
 #include "membership_worker.h"
 
-#include <stdlib.h>
-
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -245,9 +242,10 @@ static void resume_waiting(struct membership *membership)
     call_release(call);
 }
 
-void membership_stop(struct membership *membership)
+void membership_stop(struct daemon *daemon)
 {
-    if (membership != NULL && membership->waiting != NULL) {
+    struct membership *membership = daemon->membership;
+    if (membership->waiting != NULL) {
         struct call *call = membership->waiting;
         membership->waiting = NULL;
         call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING()));
@@ -333,14 +331,8 @@ struct slice membership_why_not_out(struct membership *membership, uint64_t node
                           "back first");
 }
 
-struct membership *membership_create(struct daemon *daemon)
+void membership_start(struct daemon *daemon)
 {
-    struct membership *membership = alloc_zeroed(1, sizeof *membership);
-    membership->daemon = daemon;
-    return membership;
-}
-
-void membership_destroy(struct membership *membership)
-{
-    free(membership);
+    daemon->membership = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->membership);
+    daemon->membership->daemon = daemon;
 }

@@ -19,8 +19,9 @@ struct call;
 struct daemon;
 struct membership;
 
-struct membership *membership_create(struct daemon *daemon);
-void membership_destroy(struct membership *membership); /* After consensus has closed. */
+/* Its row in musterd/workers.c. */
+void membership_start(struct daemon *daemon);
+void membership_stop(struct daemon *daemon);
 
 /* Why a member that asked to be let out still is in raft's configuration; may be empty. */
 struct slice membership_why_not_out(struct membership *membership, uint64_t node_id);
@@ -43,8 +44,6 @@ bool membership_lets_go(struct membership *membership, uint64_t node_id);
  */
 bool membership_wait(struct membership *membership, uint64_t node_id, struct call *call,
                      void (*resume)(struct call *call));
-void membership_stop(
-    struct membership *membership); /* Nothing is waited for any more; NULL is ignored. */
 
 /* On a leader that is to stop: true when the others can do without it, or cannot be helped. Otherwise
  * the next step towards that is under way: ask again. */

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "node/ask.h"
 #include "node/ask_method.h"
@@ -65,25 +64,22 @@ struct neighbours {
     struct row rows[CONSENSUS_NODES_MAX]; /* node_id 0: free. */
 };
 
-struct neighbours *neighbours_create(struct daemon *daemon)
+void neighbours_start(struct daemon *daemon)
 {
-    struct neighbours *neighbours = alloc_zeroed(1, sizeof *neighbours);
-    neighbours->daemon = daemon;
-    return neighbours;
+    daemon->neighbours = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->neighbours);
+    daemon->neighbours->daemon = daemon;
 }
 
-void neighbours_destroy(struct neighbours *neighbours)
+void neighbours_stop(struct daemon *daemon)
 {
-    if (neighbours == NULL) {
-        return;
-    }
+    struct neighbours *neighbours = daemon->neighbours;
     for (size_t i = 0; i < CONSENSUS_NODES_MAX; i++) {
         if (neighbours->rows[i].ask != NULL) {
             ask_cancel(neighbours->rows[i].ask);
         }
         arena_release(&neighbours->rows[i].host_arena);
     }
-    free(neighbours);
+    daemon->neighbours = NULL;
 }
 
 /* ---- Asking ---- */

@@ -63,10 +63,9 @@ struct neighbour_clock {
 /* A clock or a setting is remembered across a reboot, so that its problem does not end and begin again. */
 #define NEIGHBOUR_MEMORY_MS 600000U
 
-struct neighbours *neighbours_create(struct daemon *daemon);
-
-/* Give up what is under way; NULL is ignored. */
-void neighbours_destroy(struct neighbours *neighbours);
+/* Its row in musterd/workers.c. */
+void neighbours_start(struct daemon *daemon);
+void neighbours_stop(struct daemon *daemon);
 
 void neighbours_on_tick(struct neighbours *neighbours, uint64_t now_ms);
 

@@ -13,11 +13,9 @@
 #include "saved.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -59,30 +57,26 @@ struct saved {
     uint64_t not_before_ms;
 };
 
-struct saved *saved_create(struct daemon *daemon)
+void saved_start(struct daemon *daemon)
 {
-    struct saved *saved = alloc_zeroed(1, sizeof *saved);
+    struct saved *saved = arena_alloc(&daemon->workers_arena, 1, sizeof *saved);
     saved->daemon = daemon;
     saved->work.data = saved;
     saved_note_remove(daemon->identity.path);
-    return saved;
+    daemon->saved = saved;
 }
 
-void saved_stop(struct saved *saved)
+void saved_stop(struct daemon *daemon)
 {
-    if (saved != NULL) {
-        saved->stopped = true;
-        ask_cancel(saved->ask);
-        saved->ask = NULL;
-    }
+    struct saved *saved = daemon->saved;
+    saved->stopped = true;
+    ask_cancel(saved->ask);
+    saved->ask = NULL;
 }
 
-void saved_destroy(struct saved *saved)
+void saved_free(struct daemon *daemon)
 {
-    if (saved != NULL) {
-        store_close(saved->store);
-        free(saved);
-    }
+    store_close(daemon->saved->store);
 }
 
 /* A join that is not settled may be undone: the node then goes on with the life that it left. */
@@ -375,11 +369,11 @@ static void give(struct saved *saved)
     arena_release(&arena);
 }
 
-void saved_on_tick(struct saved *saved, uint64_t now_ms)
+void saved_step(struct daemon *daemon, uint64_t now_ms)
 {
-    const struct daemon *daemon = saved->daemon;
+    struct saved *saved = daemon->saved;
     if (now_ms < saved->not_before_ms || saved->stopped || daemon->event.leader_id == 0 ||
-        saved->state == SAVED_OPENING || saved->ask != NULL || !is_settled(saved->daemon)) {
+        saved->state == SAVED_OPENING || saved->ask != NULL || !is_settled(daemon)) {
         return;
     }
     if (saved->state == SAVED_GIVING) {

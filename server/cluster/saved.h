@@ -18,13 +18,11 @@
 struct daemon;
 struct saved;
 
-struct saved *saved_create(struct daemon *daemon);
-
-/* Give up what is under way; NULL is ignored. saved_destroy() only after the loop has ended. */
-void saved_stop(struct saved *saved);
-void saved_destroy(struct saved *saved);
-
-void saved_on_tick(struct saved *saved, uint64_t now_ms);
+/* Its row in musterd/workers.c. */
+void saved_start(struct daemon *daemon);
+void saved_step(struct daemon *daemon, uint64_t now_ms);
+void saved_stop(struct daemon *daemon);
+void saved_free(struct daemon *daemon);
 
 /* The lives, oldest first, valid until the next call; none while a join is not settled. */
 const struct saved_life *saved_lives(struct saved *saved, size_t *count);

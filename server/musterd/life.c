@@ -25,34 +25,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "access/access_review.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "base/tls.h"
-#include "cluster/announce.h"
-#include "cluster/doubt.h"
 #include "cluster/join.h"
-#include "cluster/leave.h"
 #include "cluster/membership_worker.h"
-#include "cluster/neighbours.h"
-#include "cluster/renewal.h"
-#include "cluster/saved.h"
 #include "handlers/held_dangers.h"
-#include "health/checkup.h"
 #include "https/write_gate.h"
 #include "m365/graph.h"
 #include "node/call.h"
 #include "process.h"
-#include "repair/comparer.h"
-#include "repair/rebuild.h"
-#include "repair/recoverer.h"
-#include "repair/resetter.h"
-#include "repair/restorer.h"
 #include "repair/snapshotter.h"
-#include "response/readiness.h"
 #include "rpc/dispatch.h"
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
@@ -116,82 +102,29 @@ static void on_check(uv_check_t *check)
 static void close_parts(struct life *life);
 static void on_drained(void *context);
 
-/* A read came upon it, whoever asked. */
-static void look_for_damage(struct daemon *daemon)
-{
-    struct status damage = store_damage(daemon->store);
-    if (failed(damage) && daemon->phase == DAEMON_RUNNING) {
-        daemon_fail(daemon, damage);
-    }
-}
-
-/* The workers that repair/restore_pause.h holds. Visits that an administrator asks for go on. */
-static void step_outside(struct life *life)
-{
-    struct daemon *daemon = &life->daemon;
-    if (store_is_paused(daemon->store)) {
-        visits_step(daemon);
-        return;
-    }
-    archiver_share_mark(&life->archiver);
-    remedies_step(daemon);
-    survey_step(&life->rounds, daemon, readiness_watch);
-}
-
-static void ask_members(struct life *life, uint64_t now_ms)
-{
-    if (pace_on_tick(&life->pace, now_ms)) {
-        announcer_on_tick(life->daemon.announcer);
-        neighbours_on_tick(life->daemon.neighbours, now_ms);
-    }
-}
-
 static void on_tick(uv_timer_t *timer)
 {
     struct life *life = timer->data;
     struct daemon *daemon = &life->daemon;
     uint64_t now_ms = clock_monotonic_ms();
     call_sweep(daemon, now_ms);
-    host_duties_on_tick(&life->duties, now_ms);
-    access_log_step(&life->access_log, now_ms);
-    access_reviews_step(&life->access_log, now_ms);
-    directory_jobs_step(&life->directory.jobs, now_ms);
     step_founding(life);
     rpc_server_sweep(daemon->rpc_server, now_ms);
     if (daemon->forwarder != NULL) {
         forwarder_sweep(daemon->forwarder, now_ms);
     }
-    if (daemon->phase == DAEMON_RUNNING) {
-        if (life->initialise && daemon_leads(daemon)) {
-            life_initialise(life);
-        }
-        membership_step(daemon->membership);
-        chore_runner_step(&life->chores);
-        step_outside(life);
-        arrivals_step(&life->arrivals, daemon, now_ms);
-        file_verdicts_step(daemon->file_verdicts, daemon->store,
-                           daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
-        audit_journal_step(&life->audit_journal, daemon);
-        directory_sessions_step(&life->directory, daemon, now_ms);
-        renewal_step(&life->renewal, daemon);
-        key_step(&life->key, now_ms);
-        doubt_on_tick(daemon->doubt);
-        ask_members(life, now_ms);
-        life_disk_tick(life, now_ms);
-        leaver_on_tick(daemon->leaver);
-        saved_on_tick(daemon->saved, now_ms);
-        snapshotter_sweep(daemon->snapshotter, now_ms);
-        restorer_sweep(daemon->restorer, now_ms);
-        rebuild_on_tick(daemon->rebuild, now_ms);
-        comparer_on_tick(daemon->comparer, now_ms);
-        inspector_step(&life->inspector, daemon);
-        look_for_damage(daemon);
-    } else if (daemon->phase == DAEMON_SUSPENDED) {
+    if (daemon->phase == DAEMON_RUNNING && life->initialise && daemon_leads(daemon)) {
+        life_initialise(life);
+    }
+    /* A worker may stop the daemon. The next tick acts on that. */
+    const enum daemon_phase phase = daemon->phase;
+    workers_step(life, now_ms);
+    if (phase == DAEMON_SUSPENDED) {
         life_suspended_tick(life, now_ms);
-    } else if (daemon->phase == DAEMON_DRAINING &&
+    } else if (phase == DAEMON_DRAINING &&
                (life->drained || now_ms > life->stopped_at_ms + HAND_OVER_AFTER_MS)) {
         on_drained(life);
-    } else if (daemon->phase == DAEMON_HANDED_OVER &&
+    } else if (phase == DAEMON_HANDED_OVER &&
                (daemon->call_count == 0 || now_ms > life->stopped_at_ms + DRAIN_MS)) {
         close_parts(life);
     }
@@ -291,31 +224,7 @@ static void close_parts(struct life *life)
     daemon->phase = DAEMON_CLOSING;
     close_handles(life);
     dispatch_early(daemon);
-    access_reviews_step(&life->access_log, UINT64_MAX);
-    directory_jobs_step(&life->directory.jobs, UINT64_MAX);
-    archiver_stop(&life->archiver);
-    life->collector.is_stopping = true;
-    remedies_stop(daemon);
-    visits_stop(daemon);
-    membership_stop(daemon->membership);
-    joiner_stop(daemon->joiner);
-    leaver_stop(daemon->leaver);
-    saved_stop(daemon->saved);
-    recoverer_stop(daemon->recoverer);
-    snapshotter_stop(daemon->snapshotter);
-    restorer_stop(daemon->restorer);
-    doubt_destroy(daemon->doubt);
-    announcer_stop(daemon->announcer);
-    rebuild_destroy(daemon->rebuild);
-    resetter_destroy(daemon->resetter);
-    comparer_destroy(daemon->comparer);
-    daemon->rebuild = NULL;
-    daemon->resetter = NULL;
-    daemon->comparer = NULL;
-    checkup_stop(daemon->checkup);
-    audit_journal_end(&life->audit_journal, daemon);
-    neighbours_destroy(daemon->neighbours);
-    daemon->neighbours = NULL;
+    workers_stop(life);
     life->workers_open++; /* Until all have been asked to close. */
     if (daemon->cloud != NULL) {
         life->workers_open++;
@@ -385,7 +294,7 @@ static void life_stop(struct daemon *daemon, bool restart, const char *reason)
     fault_step(FAULT_DAEMON_STOPPING);
     daemon->stopping = true;
     life->stopped_at_ms = clock_monotonic_ms();
-    snapshotter_stop(daemon->snapshotter);
+    snapshotter_stop(daemon);
     rpc_server_drain(daemon->rpc_server);
     if (life->fatal || daemon->consensus == NULL) {
         daemon->phase = DAEMON_HANDED_OVER;
@@ -436,20 +345,7 @@ static void release(struct life *life)
                       log_text("error", status.message));
         }
     }
-    archiver_release(daemon->archiver);
-    collector_release(daemon->collector);
-    access_log_release(daemon->access_log);
-    membership_destroy(daemon->membership);
-    joiner_destroy(daemon->joiner);
-    announcer_destroy(daemon->announcer);
-    leaver_destroy(daemon->leaver);
-    saved_destroy(daemon->saved);
-    recoverer_destroy(daemon->recoverer);
-    snapshotter_destroy(daemon->snapshotter);
-    restorer_destroy(daemon->restorer);
-    file_verdicts_destroy(daemon->file_verdicts);
-    host_duties_release(&life->duties);
-    inspector_stop(&life->inspector);
+    workers_free(life);
     store_close(daemon->store);
     tls_context_destroy(daemon->tls_server);
     tls_context_destroy(daemon->tls_client);
@@ -524,28 +420,6 @@ static const struct daemon_ops daemon_ops = {
     .dispatch = dispatch,
 };
 
-/* In the order in which each tick steps them. */
-static void init_chores(struct life *life)
-{
-    struct chore_runner *runner = &life->chores;
-    runner->daemon = &life->daemon;
-    upkeep_init(&life->upkeep, runner);
-    deleter_init(&life->deleter, &life->upkeep.chores[UPKEEP_COMPRESS], runner);
-    archiver_init(&life->archiver, runner);
-    mover_init(&life->mover, runner);
-    action_recorder_init(&life->action_recorder, runner);
-    judgement_recorder_init(&life->judgement_recorder, runner);
-    alerter_init(&life->alerter, runner);
-    release_settler_init(&life->release_settler, runner);
-    collector_init(&life->collector, runner);
-    reporter_init(&life->reporter, runner);
-    scrubber_init(&life->scrubber, runner);
-    damaged_files_init(&life->damaged_files, runner);
-    filter_maker_init(&life->filter_maker, runner);
-    summary_maker_init(&life->summary_maker, runner);
-    directory_tokens_init(&life->directory_tokens, runner);
-}
-
 int life_run(const struct config *config, struct life_next *next)
 {
     uv_loop_t loop;
@@ -577,8 +451,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->config = *config;
     daemon->directory = &life->directory;
     daemon->access_log = &life->access_log;
-    access_log_init(&life->access_log, daemon);
-    init_chores(life);
+    workers_init(life);
     daemon->suspension = &next->suspension;
     (void)snprintf(daemon->setback, sizeof daemon->setback, "%s", next->setback);
     next->restart = false;

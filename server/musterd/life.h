@@ -45,8 +45,13 @@
 struct ask;
 struct probe;
 
+/* What a daemon does at present. A row of workers.c names the modes in which its worker runs. */
+enum worker_mode { WORKER_RUNNING = 1, WORKER_SUSPENDED = 2, WORKER_STOPPING = 4 };
+
 struct life {
     struct daemon daemon; /* First: see life_of(). */
+    /* The mode whose workers were started, or 0. */
+    unsigned started_mode;
 
     struct host_duties duties;
     struct chore_runner chores;
@@ -139,12 +144,19 @@ MUST_USE struct status life_open(struct life *life);
  * not even the socket can be listened on. */
 MUST_USE struct status life_open_suspended(struct life *life);
 
+/* The background workers. workers.c has their table, and says when each of these is called. */
+void workers_init(struct life *life);
+void workers_start(struct life *life, enum worker_mode mode);
+void workers_step(struct life *life, uint64_t now_ms);
+void workers_stop(struct life *life);
+void workers_free(struct life *life);
+
 /* The regular work of a suspended run. */
 void life_suspended_tick(struct life *life, uint64_t now_ms);
 
 /* See how much room the data folder's disk has; and, of a node that takes part, do what follows. */
 void life_look_at_disk(struct life *life);
-void life_disk_tick(struct life *life, uint64_t now_ms);
+void life_disk_step(struct daemon *daemon, uint64_t now_ms);
 
 /* Write the first entry of a standalone node's log, if it is not there. */
 void life_initialise(struct life *life);

@@ -115,9 +115,9 @@ void life_look_at_disk(struct life *life)
     tell(watch, before);
 }
 
-void life_disk_tick(struct life *life, uint64_t now_ms)
+void life_disk_step(struct daemon *daemon, uint64_t now_ms)
 {
-    struct daemon *daemon = &life->daemon;
+    struct life *life = life_of(daemon);
     if (now_ms >= daemon->disk.next_look_ms) {
         life_look_at_disk(life);
         daemon->disk.next_look_ms =

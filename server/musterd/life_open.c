@@ -11,23 +11,12 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/typed_text.h"
-#include "cluster/announce.h"
-#include "cluster/doubt.h"
-#include "cluster/join.h"
-#include "cluster/leave.h"
-#include "cluster/membership_worker.h"
-#include "cluster/neighbours.h"
-#include "cluster/saved.h"
 #include "https/write_gate.h"
 #include "m365/graph.h"
 #include "node/machine.h"
 #include "node/root_secret.h"
 #include "process.h"
-#include "repair/comparer.h"
 #include "repair/rebuild.h"
-#include "repair/recoverer.h"
-#include "repair/resetter.h"
-#include "repair/restorer.h"
 #include "repair/snapshotter.h"
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
@@ -167,41 +156,6 @@ static void open_key_worker(struct life *life)
     };
 }
 
-static struct status propose_while_running(void *context, const struct command *command,
-                                           file_verdicts_proposed done, void *argument)
-{
-    struct daemon *daemon = context;
-    return daemon->phase == DAEMON_RUNNING ? daemon_propose(daemon, command, done, argument)
-                                           : fail(STATUS_NOT_LEADER, "this node is stopping");
-}
-
-static struct status open_workers(struct daemon *daemon)
-{
-    daemon->membership = membership_create(daemon);
-    daemon->joiner = joiner_create(daemon);
-    daemon->doubt = doubt_create(daemon);
-    daemon->announcer = announcer_create(daemon);
-    daemon->neighbours = neighbours_create(daemon);
-    daemon->leaver = leaver_create(daemon);
-    daemon->saved = saved_create(daemon);
-    daemon->recoverer = recoverer_create(daemon);
-    struct status status = snapshotter_create(daemon, &daemon->snapshotter);
-    if (!failed(status)) {
-        daemon->restorer = restorer_create(daemon);
-        daemon->rebuild = rebuild_create(daemon);
-        daemon->comparer = comparer_create(daemon);
-        const struct file_verdicts_options options = {
-            .list = daemon->ingests, .propose = propose_while_running, .context = daemon};
-        file_verdicts_create(&options, &daemon->file_verdicts);
-        daemon->forwarder = forwarder_create(daemon);
-        status = open_cloud(daemon);
-    }
-    if (!failed(status)) {
-        status = graph_open(daemon);
-    }
-    return status;
-}
-
 struct status life_open(struct life *life)
 {
     struct daemon *daemon = &life->daemon;
@@ -211,7 +165,15 @@ struct status life_open(struct life *life)
         return status;
     }
     open_key_worker(life);
-    status = open_workers(daemon);
+    workers_start(life, WORKER_RUNNING);
+    daemon->forwarder = forwarder_create(daemon);
+    status = snapshotter_remove_spool(daemon);
+    if (!failed(status)) {
+        status = open_cloud(daemon);
+    }
+    if (!failed(status)) {
+        status = graph_open(daemon);
+    }
     if (!failed(status)) {
         status = open_consensus(life);
         life->unusable = suspension_suits(status);
@@ -255,8 +217,7 @@ static struct status open_quarantine(struct daemon *daemon)
     struct status status = damage_load(daemon->identity.path, daemon->damage);
     damage_load_contacts(daemon->identity.path, &daemon->identity);
     if (!failed(status)) {
-        daemon->rebuild = rebuild_create(daemon);
-        daemon->resetter = resetter_create(daemon);
+        workers_start(life_of(daemon), WORKER_SUSPENDED);
     }
     return status;
 }

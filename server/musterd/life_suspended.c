@@ -139,9 +139,6 @@ void life_suspended_tick(struct life *life, uint64_t now_ms)
 {
     struct daemon *daemon = &life->daemon;
     const struct suspension *suspension = daemon->suspension;
-    if (daemon->rebuild != NULL) {
-        rebuild_on_tick(daemon->rebuild, now_ms);
-    }
     life_look_at_disk(life);
     if (suspension->next_try_ms != 0 && now_ms >= suspension->next_try_ms) {
         daemon_retry(daemon);

@@ -30,7 +30,7 @@
  *
  * While a chore is WORKING, none of its other steps is called, so `work` needs no lock for the chore's own data.
  *
- * To add a chore, write a `struct chore_row` in a file of its own, and add it to init_chores() in musterd/life.c.
+ * To add a chore, write a `struct chore_row` in a file of its own, and add it to workers_init() in musterd/workers.c.
  * repair/scrubber.c is a short example.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -2,7 +2,7 @@
  * The daemon: what workers and handlers may know of this node, and ask of it. One loop, one thread.
  *
  * The workers of the rooms above are only pointed to, so that this file needs none of theirs. What
- * starts, runs and stops them all is musterd/life.h.
+ * starts, runs and stops them all is musterd/workers.c.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -126,6 +126,8 @@ struct daemon {
     struct rpc_server *rpc_server;
     struct rpc_turns *turns; /* Of rpc_server, while that is open. */
     struct forwarder *forwarder;
+    /* The memory of the workers below. It is released when the loop has ended. */
+    struct arena workers_arena;
     struct membership *membership;
     struct joiner *joiner;
     struct doubt *doubt;

@@ -13,10 +13,8 @@
  */
 #include "comparer.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/log.h"
@@ -72,19 +70,16 @@ enum verdict comparer_judge(const uint8_t ours[STORE_DIGEST_SIZE], const struct 
     return 2 * same > member_count ? VERDICT_RIGHT : VERDICT_OPEN;
 }
 
-struct comparer *comparer_create(struct daemon *daemon)
+void comparer_start(struct daemon *daemon)
 {
-    struct comparer *comparer = alloc_zeroed(1, sizeof *comparer);
-    comparer->daemon = daemon;
-    return comparer;
+    daemon->comparer = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->comparer);
+    daemon->comparer->daemon = daemon;
 }
 
-void comparer_destroy(struct comparer *comparer)
+void comparer_stop(struct daemon *daemon)
 {
-    if (comparer != NULL) {
-        ask_cancel(comparer->ask);
-        free(comparer);
-    }
+    ask_cancel(daemon->comparer->ask);
+    daemon->comparer = NULL;
 }
 
 /* ---- Checkpoints ---- */
@@ -278,9 +273,9 @@ uint64_t comparer_open_index(const struct comparer *comparer)
     return comparer == NULL ? 0 : comparer->open_index;
 }
 
-void comparer_on_tick(struct comparer *comparer, uint64_t now_ms)
+void comparer_step(struct daemon *daemon, uint64_t now_ms)
 {
-    struct daemon *daemon = comparer->daemon;
+    struct comparer *comparer = daemon->comparer;
     struct divergence found;
     if (daemon_leads(daemon) && !daemon->stopping && !comparer->proposing &&
         is_due(comparer, now_ms) && is_in_company(daemon)) {

@@ -34,10 +34,10 @@ struct opinion {
 enum verdict comparer_judge(const uint8_t ours[STORE_DIGEST_SIZE], const struct opinion *opinions,
                             size_t opinion_count, size_t member_count);
 
-struct comparer *comparer_create(struct daemon *daemon);
-void comparer_destroy(struct comparer *comparer); /* NULL is ignored. */
-
-void comparer_on_tick(struct comparer *comparer, uint64_t now_ms);
+/* Its row in musterd/workers.c. */
+void comparer_start(struct daemon *daemon);
+void comparer_step(struct daemon *daemon, uint64_t now_ms);
+void comparer_stop(struct daemon *daemon);
 
 /* A member says that at this index it has another digest than ours. */
 void comparer_on_dispute(struct comparer *comparer, uint64_t index);

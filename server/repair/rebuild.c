@@ -15,10 +15,8 @@
 #include "rebuild.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -52,19 +50,16 @@ struct rebuild {
     char words[RPC_TEXT_SIZE_MAX];
 };
 
-struct rebuild *rebuild_create(struct daemon *daemon)
+void rebuild_start(struct daemon *daemon)
 {
-    struct rebuild *rebuild = alloc_zeroed(1, sizeof *rebuild);
-    rebuild->daemon = daemon;
-    return rebuild;
+    daemon->rebuild = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->rebuild);
+    daemon->rebuild->daemon = daemon;
 }
 
-void rebuild_destroy(struct rebuild *rebuild)
+void rebuild_stop(struct daemon *daemon)
 {
-    if (rebuild != NULL) {
-        ask_cancel(rebuild->ask);
-        free(rebuild);
-    }
+    ask_cancel(daemon->rebuild->ask);
+    daemon->rebuild = NULL;
 }
 
 const char *rebuild_words(const struct rebuild *rebuild)
@@ -349,9 +344,9 @@ static void save_contacts(struct daemon *daemon)
     arena_release(&arena);
 }
 
-void rebuild_on_tick(struct rebuild *rebuild, uint64_t now_ms)
+void rebuild_step(struct daemon *daemon, uint64_t now_ms)
 {
-    struct daemon *daemon = rebuild->daemon;
+    struct rebuild *rebuild = daemon->rebuild;
     if (rebuild->ask != NULL || now_ms < rebuild->next_ms) {
         return;
     }

@@ -34,13 +34,10 @@
 struct daemon;
 struct rebuild;
 
-struct rebuild *rebuild_create(struct daemon *daemon);
-
-/* Give up what is under way; NULL is ignored. */
-void rebuild_destroy(struct rebuild *rebuild);
-
-/* The regular work, of a suspended run and of a normal one. */
-void rebuild_on_tick(struct rebuild *rebuild, uint64_t now_ms);
+/* Its row in musterd/workers.c. */
+void rebuild_start(struct daemon *daemon);
+void rebuild_step(struct daemon *daemon, uint64_t now_ms);
+void rebuild_stop(struct daemon *daemon);
 
 /* Begin, whether the data is damaged or the operator wants it so. STATUS_REFUSED says why it cannot be;
  * with `check` only that is said. */

@@ -14,10 +14,8 @@
 #include "recoverer.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "catalogue/maintenance.h"
@@ -51,11 +49,10 @@ struct recoverer {
     bool starting; /* Questions are still being asked. */
 };
 
-struct recoverer *recoverer_create(struct daemon *daemon)
+void recoverer_start(struct daemon *daemon)
 {
-    struct recoverer *recoverer = alloc_zeroed(1, sizeof *recoverer);
-    recoverer->daemon = daemon;
-    return recoverer;
+    daemon->recoverer = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->recoverer);
+    daemon->recoverer->daemon = daemon;
 }
 
 static struct call *take_call(struct recoverer *recoverer)
@@ -69,18 +66,13 @@ static struct call *take_call(struct recoverer *recoverer)
     return call;
 }
 
-void recoverer_stop(struct recoverer *recoverer)
+void recoverer_stop(struct daemon *daemon)
 {
-    struct call *call = recoverer == NULL ? NULL : take_call(recoverer);
+    struct call *call = take_call(daemon->recoverer);
     if (call != NULL) {
         call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
         call_release(call);
     }
-}
-
-void recoverer_destroy(struct recoverer *recoverer)
-{
-    free(recoverer);
 }
 
 /* ---- Judged ---- */

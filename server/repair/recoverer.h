@@ -15,11 +15,9 @@ struct daemon;
 struct recoverer;
 struct rpc_recover;
 
-struct recoverer *recoverer_create(struct daemon *daemon);
-
-/* Give up what is under way and answer who waits; NULL is ignored. */
-void recoverer_stop(struct recoverer *recoverer);
-void recoverer_destroy(struct recoverer *recoverer);
+/* Its row in musterd/workers.c. */
+void recoverer_start(struct daemon *daemon);
+void recoverer_stop(struct daemon *daemon);
 
 /* cluster.recover: answers the call. */
 void recoverer_begin(struct recoverer *recoverer, struct call *call, const struct rpc_recover *in);

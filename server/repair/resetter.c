@@ -5,9 +5,6 @@
  */
 #include "resetter.h"
 
-#include <stdlib.h>
-
-#include "base/alloc.h"
 #include "base/array.h"
 #include "catalogue/maintenance.h"
 #include "cluster/leave.h"
@@ -25,24 +22,21 @@ struct resetter {
     bool check;
 };
 
-struct resetter *resetter_create(struct daemon *daemon)
+void resetter_start(struct daemon *daemon)
 {
-    struct resetter *resetter = alloc_zeroed(1, sizeof *resetter);
-    resetter->daemon = daemon;
-    return resetter;
+    daemon->resetter = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->resetter);
+    daemon->resetter->daemon = daemon;
 }
 
-void resetter_destroy(struct resetter *resetter)
+void resetter_stop(struct daemon *daemon)
 {
-    if (resetter == NULL) {
-        return;
-    }
+    struct resetter *resetter = daemon->resetter;
     ask_cancel(resetter->ask);
     if (resetter->call != NULL) {
         call_fail(resetter->call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
         call_release(resetter->call);
     }
-    free(resetter);
+    daemon->resetter = NULL;
 }
 
 static void write_view(const struct resetter *resetter, struct slice reason,

@@ -15,10 +15,9 @@ struct daemon;
 struct resetter;
 struct rpc_reset;
 
-struct resetter *resetter_create(struct daemon *daemon);
-
-/* Answers who waits; NULL is ignored. */
-void resetter_destroy(struct resetter *resetter);
+/* Its row in musterd/workers.c. */
+void resetter_start(struct daemon *daemon);
+void resetter_stop(struct daemon *daemon);
 
 /* Answers the call. */
 void resetter_begin(struct resetter *resetter, struct call *call, const struct rpc_reset *in);

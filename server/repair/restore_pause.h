@@ -5,7 +5,7 @@
  * rather than fail there:
  *
  *   the export                  sends nothing: store_export() calls it paused
- *   the archive and gateways    get nothing: their workers are not stepped (node/chore.h, musterd/life.c)
+ *   the archive and gateways    get nothing: their workers are not stepped (node/chore.h, musterd/workers.c)
  *   the deleter                 makes plans, and deletes nothing; the snapshot's confirmations are void
  *   cases and verdicts          wait, as after `export disable`
  *   the relay, and actions      are refused

@@ -8,12 +8,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "catalogue/maintenance.h"
@@ -81,29 +79,28 @@ static bool defer(struct restorer *restorer, struct call *call)
     return restorer->waiting != NULL;
 }
 
-struct restorer *restorer_create(struct daemon *daemon)
+void restorer_start(struct daemon *daemon)
 {
-    struct restorer *restorer = alloc_zeroed(1, sizeof *restorer);
+    struct restorer *restorer = arena_alloc(&daemon->workers_arena, 1, sizeof *restorer);
     restorer->daemon = daemon;
     restorer->file = -1;
     restorer->receiver = piece_receiver_create(daemon, on_receiver_idle, restorer);
     (void)snprintf(restorer->path, sizeof restorer->path, "%.400s/" RESTORER_FILE_NAME,
                    daemon->config.data_directory);
     (void)unlink(restorer->path); /* Of an upload that came to nothing, or was restored. */
-    return restorer;
+    daemon->restorer = restorer;
 }
 
-void restorer_sweep(struct restorer *restorer, uint64_t now_ms)
+void restorer_step(struct daemon *daemon, uint64_t now_ms)
 {
-    piece_receiver_sweep(restorer->receiver, now_ms);
+    piece_receiver_sweep(daemon->restorer->receiver, now_ms);
 }
 
-void restorer_stop(struct restorer *restorer)
+void restorer_stop(struct daemon *daemon)
 {
-    if (restorer != NULL) {
-        on_receiver_idle(restorer);
-    }
-    if (restorer != NULL && restorer->call != NULL) {
+    struct restorer *restorer = daemon->restorer;
+    on_receiver_idle(restorer);
+    if (restorer->call != NULL) {
         struct call *call = restorer->call;
         restorer->call = NULL;
         call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
@@ -111,16 +108,14 @@ void restorer_stop(struct restorer *restorer)
     }
 }
 
-void restorer_destroy(struct restorer *restorer)
+void restorer_free(struct daemon *daemon)
 {
-    if (restorer != NULL) {
-        if (restorer->file >= 0) {
-            (void)close(restorer->file);
-        }
-        secret_release(&restorer->cluster_key);
-        piece_receiver_destroy(restorer->receiver);
-        free(restorer);
+    struct restorer *restorer = daemon->restorer;
+    if (restorer->file >= 0) {
+        (void)close(restorer->file);
     }
+    secret_release(&restorer->cluster_key);
+    piece_receiver_destroy(restorer->receiver);
 }
 
 /* ---- Uploading ---- */

@@ -24,16 +24,15 @@ struct rpc_snapshot_upload;
 
 #define RESTORER_FILE_NAME "restore.part" /* In the data folder. */
 
-struct restorer *restorer_create(struct daemon *daemon);
-void restorer_stop(struct restorer *restorer);    /* Answers who waits; NULL is ignored. */
-void restorer_destroy(struct restorer *restorer); /* After the loop has ended. */
+/* Its row in musterd/workers.c. */
+void restorer_start(struct daemon *daemon);
+void restorer_step(struct daemon *daemon, uint64_t now_ms);
+void restorer_stop(struct daemon *daemon);
+void restorer_free(struct daemon *daemon);
 
 /* snapshot.upload and snapshot.restore: answer the call. */
 void restorer_upload(struct restorer *restorer, struct call *call,
                      const struct rpc_snapshot_upload *in);
 void restorer_begin(struct restorer *restorer, struct call *call, const struct rpc_restore *in);
-
-/* Discard pieces that nobody continues to upload. */
-void restorer_sweep(struct restorer *restorer, uint64_t now_ms);
 
 #endif

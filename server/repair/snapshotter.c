@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
@@ -39,26 +38,24 @@ struct snapshotter {
     const void *connection;
 };
 
-struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out)
+struct status snapshotter_remove_spool(const struct daemon *daemon)
 {
     /* A release up to 0.8.0 leaves a copy of the state there if it is killed during a backup. */
     char folder[IDENTITY_PATH_SIZE];
     (void)snprintf(folder, sizeof folder, "%.400s/snapshot.work", daemon->config.data_directory);
     const struct status status = file_remove_tree(folder);
-    if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        return status;
-    }
-    *out = alloc_zeroed(1, sizeof **out);
-    (*out)->daemon = daemon;
-    return OK;
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
-void snapshotter_destroy(struct snapshotter *snapshotter)
+void snapshotter_start(struct daemon *daemon)
 {
-    if (snapshotter != NULL) {
-        piece_sender_destroy(snapshotter->sender);
-        free(snapshotter);
-    }
+    daemon->snapshotter = arena_alloc(&daemon->workers_arena, 1, sizeof *daemon->snapshotter);
+    daemon->snapshotter->daemon = daemon;
+}
+
+void snapshotter_free(struct daemon *daemon)
+{
+    piece_sender_destroy(daemon->snapshotter->sender);
 }
 
 /* The header's `restored_at_ms`; 0 if the caller could not read it. */
@@ -184,16 +181,18 @@ void snapshotter_on_disconnect(struct snapshotter *snapshotter, const void *conn
     }
 }
 
-void snapshotter_stop(struct snapshotter *snapshotter)
+void snapshotter_stop(struct daemon *daemon)
 {
+    struct snapshotter *snapshotter = daemon->snapshotter;
     if (has_sender(snapshotter)) {
         piece_sender_give_up(snapshotter->sender,
                              fail_as(STATUS_UNREACHABLE, CODED_DAEMON_STOPPING()));
     }
 }
 
-void snapshotter_sweep(struct snapshotter *snapshotter, uint64_t now_ms)
+void snapshotter_step(struct daemon *daemon, uint64_t now_ms)
 {
+    struct snapshotter *snapshotter = daemon->snapshotter;
     if (!has_sender(snapshotter)) {
         return;
     }

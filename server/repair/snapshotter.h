@@ -18,8 +18,14 @@ struct rpc_snapshot_known;
 struct rpc_snapshot_read;
 struct snapshotter;
 
-MUST_USE struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out);
-void snapshotter_destroy(struct snapshotter *snapshotter); /* After the loop has ended. */
+MUST_USE struct status snapshotter_remove_spool(const struct daemon *daemon);
+
+/* Its row in musterd/workers.c. The step gives up a backup that nobody reads. The stop gives up any
+ * backup, and may be called at any time. */
+void snapshotter_start(struct daemon *daemon);
+void snapshotter_step(struct daemon *daemon, uint64_t now_ms);
+void snapshotter_stop(struct daemon *daemon);
+void snapshotter_free(struct daemon *daemon);
 
 /* Answer snapshot.begin. The snapshot holds entry `index`; 0: what there is, without a quorum. */
 void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
@@ -32,13 +38,7 @@ struct status snapshotter_know(struct snapshotter *snapshotter, struct call *cal
 struct status snapshotter_read(struct snapshotter *snapshotter, struct call *call,
                                const struct rpc_snapshot_read *in);
 
-/* Goes on when enough is applied; gives up what nobody reads. */
-void snapshotter_sweep(struct snapshotter *snapshotter, uint64_t now_ms);
-
 /* Give up a backup that this connection was reading. NULL is ignored. */
 void snapshotter_on_disconnect(struct snapshotter *snapshotter, const void *connection);
-
-/* Give up any backup, because the node stops. NULL is ignored. */
-void snapshotter_stop(struct snapshotter *snapshotter);
 
 #endif
