@@ -65,6 +65,7 @@ add_room(server
         node/identity_remove.c
         node/inspector.c
         node/issue.c
+        node/level_gate.c
         node/machine.c
         node/machine_backlog.c
         node/machine_pieces.c

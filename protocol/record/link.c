@@ -355,36 +355,6 @@ static bool find_carried(struct slice path, struct target *out)
     return find_in_query(query_of(path), out);
 }
 
-/* ---- Keys below RECORD_ANSWERS_LEVEL, which must stay those of release 0.4.0 ---- */
-
-static void unwrap_cisco(struct slice rest, struct target *out)
-{
-    const struct slice token = slice_before_any(rest, "/?#");
-    rest = slice_after(rest, token.size);
-    if (token.size > 0 && slice_skip_caseless(&rest, "/")) {
-        decode_escapes(rest, '%', '/', out);
-    }
-}
-
-static void unwrap_safe_links(struct slice rest, struct target *out)
-{
-    decode_escapes(find_parameter(rest, "url="), '%', '/', out);
-}
-
-/* A result of a search has its target in `url`, and the words that were searched in `q`. */
-static void unwrap_google(struct slice rest, struct target *out)
-{
-    /* The row's path ends with the query's "?". */
-    const struct slice query = {(const char *)rest.data - 1, rest.size + 1};
-    const struct slice url = find_parameter(query, "url=");
-    decode_escapes(url.size > 0 ? url : find_parameter(query, "q="), '%', '/', out);
-}
-
-static void unwrap_proofpoint_2(struct slice rest, struct target *out)
-{
-    decode_escapes(find_parameter(rest, "u="), '-', '_', out);
-}
-
 /* ---- Wrappers ---- */
 
 /* A row says only that nobody can put a page of their own there. */
@@ -393,37 +363,35 @@ static const struct wrapper {
     const char *domain;
     /* How the path begins. */
     const char *path;
-    /* How release 0.4.0 reads what follows that; NULL in every later row. */
-    void (*unwrap_released)(struct slice rest, struct target *out);
 } wrappers[] = {
-    {"secure-web.cisco.com", "/", unwrap_cisco},
-    {"safelinks.protection.outlook.com", "", unwrap_safe_links},
-    {"safelinks.protection.office365.us", "", unwrap_safe_links},
-    {"google.com", "/url?", unwrap_google},
-    {"google.??", "/url?", unwrap_google},
-    {"google.co.??", "/url?", unwrap_google},
-    {"google.com.??", "/url?", unwrap_google},
-    {"urldefense.proofpoint.com", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.proofpoint.com", "/v3/__", decode_starred},
-    {"urldefense.com", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.com", "/v3/__", decode_starred},
-    {"urldefense.us", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.us", "/v3/__", decode_starred},
-    {"urldefense.proofpoint.com", "/v1/url", NULL},
-    {"outlook.office.com", "/mail/safelink.html", NULL},
-    {"linkprotect.cudasvc.com", "", NULL},
-    {"protection.sophos.com", "", NULL},
-    {"trendmicro.com", "/wis/clicktime/", NULL},
-    {"mimecast.com", "/s/", NULL},
-    {"mimecastprotect.com", "/s/", NULL},
-    {"clicktime.symantec.com", "", NULL},
-    {"protect2.fireeye.com", "", NULL},
-    {"protect.checkpoint.com", "", NULL},
-    {"inky.com", "/link?", NULL},
-    {"google.com", AMP_PATH, NULL},
-    {"google.??", AMP_PATH, NULL},
-    {"google.co.??", AMP_PATH, NULL},
-    {"google.com.??", AMP_PATH, NULL},
+    {"secure-web.cisco.com", "/"},
+    {"safelinks.protection.outlook.com", ""},
+    {"safelinks.protection.office365.us", ""},
+    {"google.com", "/url?"},
+    {"google.??", "/url?"},
+    {"google.co.??", "/url?"},
+    {"google.com.??", "/url?"},
+    {"urldefense.proofpoint.com", "/v2/url"},
+    {"urldefense.proofpoint.com", "/v3/__"},
+    {"urldefense.com", "/v2/url"},
+    {"urldefense.com", "/v3/__"},
+    {"urldefense.us", "/v2/url"},
+    {"urldefense.us", "/v3/__"},
+    {"urldefense.proofpoint.com", "/v1/url"},
+    {"outlook.office.com", "/mail/safelink.html"},
+    {"linkprotect.cudasvc.com", ""},
+    {"protection.sophos.com", ""},
+    {"trendmicro.com", "/wis/clicktime/"},
+    {"mimecast.com", "/s/"},
+    {"mimecastprotect.com", "/s/"},
+    {"clicktime.symantec.com", ""},
+    {"protect2.fireeye.com", ""},
+    {"protect.checkpoint.com", ""},
+    {"inky.com", "/link?"},
+    {"google.com", AMP_PATH},
+    {"google.??", AMP_PATH},
+    {"google.co.??", AMP_PATH},
+    {"google.com.??", AMP_PATH},
 };
 
 static bool is_in_domain(struct slice host, const char *domain)
@@ -462,7 +430,7 @@ bool link_is_wrapper(struct slice link)
 }
 
 /* Take the outermost wrapper off. */
-static bool unwrap_once(struct slice link, uint64_t level, struct target *out)
+static bool unwrap_once(struct slice link, struct target *out)
 {
     const struct wrapper *wrapper = find_wrapper(link);
     if (wrapper == NULL) {
@@ -470,26 +438,20 @@ static bool unwrap_once(struct slice link, uint64_t level, struct target *out)
     }
     const struct slice rest = slice_after(path_of(link), strlen(wrapper->path));
     out->size = 0;
-    if (level < RECORD_ANSWERS_LEVEL) {
-        if (wrapper->unwrap_released != NULL) {
-            wrapper->unwrap_released(rest, out);
-        }
-    } else if (strcmp(wrapper->path, AMP_PATH) == 0) {
-        put_all(out, slice_of("https://"));
-        decode_escapes(rest, '%', '/', out);
-    } else {
+    if (strcmp(wrapper->path, AMP_PATH) != 0) {
         return find_carried(path_of(link), out);
     }
+    put_all(out, slice_of("https://"));
+    decode_escapes(rest, '%', '/', out);
     return text_of(out).size > 0;
 }
 
-static bool unwrap(struct slice link, uint64_t level, char buffer[RECORD_KEY_SIZE_MAX + 1],
-                   struct slice *out)
+bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
 {
     struct target targets[2];
     char normal[RECORD_KEY_SIZE_MAX + 1];
     *out = (struct slice){0};
-    for (size_t i = 0; i < LINK_WRAPPERS_MAX && unwrap_once(link, level, &targets[i % 2]); i++) {
+    for (size_t i = 0; i < LINK_WRAPPERS_MAX && unwrap_once(link, &targets[i % 2]); i++) {
         struct slice url;
         link = (struct slice){.data = targets[i % 2].bytes, .size = targets[i % 2].size};
         if (record_key_normalise(RECORD_KEY_URL, link, normal, &url)) {
@@ -498,11 +460,6 @@ static bool unwrap(struct slice link, uint64_t level, char buffer[RECORD_KEY_SIZ
         }
     }
     return out->size > 0;
-}
-
-bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
-{
-    return unwrap(link, RECORD_ANSWERS_LEVEL, buffer, out);
 }
 
 bool link_find_carried(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
@@ -534,17 +491,16 @@ static void add_target(const struct message_record *record, struct slice target,
     ((struct slice *)out->items)[out->count++] = arena_copy(arena, target);
 }
 
-void record_link_targets(const struct message_record *record, uint64_t level, struct arena *arena,
+void record_link_targets(const struct message_record *record, struct arena *arena,
                          struct codec_list *out)
 {
     const struct record_observable *observables = record->observables.items;
-    const bool takes_carried =
-        level >= RECORD_ANSWERS_LEVEL && record_form_of(record)->kind != RECORD_WEB;
+    const bool takes_carried = record_form_of(record)->kind != RECORD_WEB;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     *out = (struct codec_list){0};
     for (size_t i = 0; i < record->observables.count; i++) {
         struct slice link;
-        if (unwrap(observables[i].value, level, buffer, &link)) {
+        if (link_unwrap(observables[i].value, buffer, &link)) {
             add_target(record, link, arena, out);
         } else {
             link = observables[i].value;

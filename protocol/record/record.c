@@ -188,7 +188,6 @@ static bool has_key(const struct record_key_list *list, enum record_key_kind kin
 struct key_adder {
     struct record_key_list *list;
     struct arena *arena;
-    uint64_t level;
     /* A key may be added again. */
     bool repeats;
 };
@@ -198,10 +197,8 @@ static void add_key(const struct key_adder *adder, enum record_key_kind kind, st
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
-    bool is_key = adder->level >= RECORD_KEYS_LEVEL
-                      ? record_key_normalise(kind, text, room, &normal)
-                      : record_key_as_logged(kind, text, room, &normal);
-    if (!is_key || (!adder->repeats && has_key(adder->list, kind, normal))) {
+    if (!record_key_normalise(kind, text, room, &normal) ||
+        (!adder->repeats && has_key(adder->list, kind, normal))) {
         return;
     }
     struct slice kept = arena_copy(adder->arena, normal);
@@ -211,9 +208,7 @@ static void add_key(const struct key_adder *adder, enum record_key_kind kind, st
 static void add_recipient(const struct key_adder *adder, struct slice address)
 {
     add_key(adder, RECORD_KEY_RECIPIENT, address);
-    if (adder->level >= MESSAGE_ROUTE_LEVEL) {
-        add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_address_domain(address));
-    }
+    add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_address_domain(address));
 }
 
 /* Who was rejected is no recipient of the message, but is asked for. Most outcomes repeat the list. */
@@ -221,13 +216,10 @@ static void add_recipients(const struct key_adder *adder, const struct message_r
 {
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
-    const size_t count_max = adder->level >= MESSAGE_ROUTE_LEVEL
-                                 ? SIZE_MAX
-                                 : RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX;
     for (size_t i = 0; i < record->recipients.count; i++) {
         add_recipient(adder, recipients[i]);
     }
-    for (size_t i = 0; i < record->outcomes.count && adder->list->count < count_max; i++) {
+    for (size_t i = 0; i < record->outcomes.count; i++) {
         if (i >= record->recipients.count || !slice_equal(outcomes[i].recipient, recipients[i])) {
             add_recipient(adder, outcomes[i].recipient);
         }
@@ -262,7 +254,7 @@ static void add_sender(const struct key_adder *adder, struct slice address)
 {
     const struct slice untagged = sender_strip_batv(address);
     add_key(adder, RECORD_KEY_SENDER, address);
-    if (adder->level >= RECORD_LINKS_LEVEL && untagged.size != address.size) {
+    if (untagged.size != address.size) {
         add_key(adder, RECORD_KEY_SENDER, untagged);
     }
 }
@@ -300,9 +292,7 @@ static void add_keys(const struct key_adder *adder, const struct message_record 
     add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid)));
     add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
     /* The observables of a record from 0.3.0 lack the domain that DMARC logged. */
-    if (adder->level >= RECORD_DELIVERY_LEVEL) {
-        add_key(adder, RECORD_KEY_DOMAIN, record_logged_from_domain(record));
-    }
+    add_key(adder, RECORD_KEY_DOMAIN, record_logged_from_domain(record));
 }
 
 static void add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
@@ -424,29 +414,22 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
 {
     /* The sender with and without a tag, MID, Message-ID and the From domain. */
     const size_t single = 5;
-    const struct key_adder adder = {.list = out, .arena = arena, .level = level};
-    const bool has_roster = level >= MESSAGE_ROUTE_LEVEL && record->roster.size > 0;
+    const struct key_adder adder = {.list = out, .arena = arena};
+    const bool has_roster = record->roster.size > 0;
     struct message_record whole = *record;
     struct codec_list targets = {0};
     if (has_roster) {
         roster_expand(&whole, arena);
     }
-    if (level >= RECORD_CHAIN_LEVEL) {
-        whole.observables = message_outside_observables(record, arena);
-    }
-    if (level >= RECORD_LINKS_LEVEL) {
-        record_link_targets(record, level, arena, &targets);
-    }
+    whole.observables = message_outside_observables(record, arena);
+    record_link_targets(record, arena, &targets);
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
     *out = (struct record_key_list){.items = arena_reserve(arena, count_max, sizeof(*out->items))};
     add_keys(&adder, &whole, has_roster);
     record_derived_keys(&whole, &targets, level, arena, out);
-    if (level >= MESSAGE_ROUTE_LEVEL) {
-        add_parent_keys(&adder, !has_roster &&
-                                    (level < RECORD_DELIVERY_LEVEL || has_keyed_addresses(&whole)));
-    }
+    add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
     add_target_keys(&adder, &targets);
     if (has_roster) {
         add_roster(adder, &whole);

@@ -64,10 +64,10 @@ static bool is_stopped(const struct message_record *record)
             record_reason_is_check(record->disposition, record->response));
 }
 
-static enum record_class class_of(const struct message_record *record, uint64_t level)
+static enum record_class class_of(const struct message_record *record)
 {
     enum record_class worst = CLASS_CLEAN;
-    if (level >= RECORD_STOPPED_LEVEL && is_stopped(record)) {
+    if (is_stopped(record)) {
         worst = CLASS_STOPPED;
     } else if (message_disposition_is(record->disposition, MESSAGE_REJECTED)) {
         worst = CLASS_REFUSED;
@@ -79,19 +79,14 @@ static enum record_class class_of(const struct message_record *record, uint64_t 
     return record_judgement(record) != NULL ? CLASS_THREAT : worst;
 }
 
-const char *record_class_at_level(const struct message_record *record, uint64_t level)
-{
-    return record_is_generated(record) ? DELIVERY_TERM_GENERATED : names[class_of(record, level)];
-}
-
 const char *record_class(const struct message_record *record)
 {
-    return record_class_at_level(record, RECORD_KEYS_LEVEL_MAX);
+    return record_is_generated(record) ? DELIVERY_TERM_GENERATED : names[class_of(record)];
 }
 
 bool record_is_threat(const struct message_record *record)
 {
-    return class_of(record, 0) == CLASS_THREAT;
+    return class_of(record) == CLASS_THREAT;
 }
 
 /* "antivirus repaired 'A'", "anti-virus: REPAIRED", "Sophos REPAIRED" */

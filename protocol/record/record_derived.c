@@ -41,12 +41,8 @@
 /* A message with more rejected addresses is read instead. */
 #define REJECTED_KEYS_MAX 16
 
-/* Bytes of a key beside its value: packed, and as a field of a command of level 1. */
-#define KEY_COST_PACKED 4
-#define KEY_COST_RELEASED 8
-
-/* Members of the earlier releases take no more. */
-#define RELEASED_KEYS_MAX 64
+/* Bytes of a packed key beside its value. */
+#define KEY_COST 4
 
 /* Lengths, in letters, by which the beginnings of names are stored. */
 static const size_t mailbox_lengths[] = {16, 8, 4, 2};
@@ -60,11 +56,8 @@ struct collector {
     struct arena *arena;
     size_t count_max; /* Of keys added. */
     size_t size_max;
-    size_t key_cost;
     /* Of the cluster that the keys are for. */
     uint64_t level;
-    /* The keys are for a cluster below RECORD_KEYS_LEVEL. */
-    bool is_released;
     size_t count;
     size_t size;
     /* Of the list: the first key that was added, and a bit for each kind that was. */
@@ -100,7 +93,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
         }
     }
     if (to->only_looks || to->count == to->count_max ||
-        to->size + value.size + to->key_cost > to->size_max) {
+        to->size + value.size + KEY_COST > to->size_max) {
         to->overflow |= UINT64_C(1) << (unsigned)kind;
         return;
     }
@@ -110,16 +103,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     to->kinds |= UINT64_C(1) << (unsigned)kind;
     to->prints |= print;
     to->count++;
-    to->size += value.size + to->key_cost;
-}
-
-/* Members of the earlier releases fold other letters than ASCII in a way of their own. An overflow
- * makes them read the record and compare it themselves. */
-static void note_letters(struct collector *to, enum record_key_kind kind, struct slice text)
-{
-    if (to->is_released && !unicode_is_ascii(text)) {
-        to->overflow |= UINT64_C(1) << (unsigned)kind;
-    }
+    to->size += value.size + KEY_COST;
 }
 
 /* --------------------------------------------------------------------------------------- domains */
@@ -133,7 +117,6 @@ static void collect_parents(struct collector *to, enum record_key_kind kind, str
     if (!record_key_normalise(RECORD_KEY_DOMAIN, domain, room, &name)) {
         return;
     }
-    note_letters(to, kind, domain);
     const char *bytes = name.data;
     for (size_t i = name.size; i > 0; i--) {
         if (bytes[i - 1] != '.') {
@@ -209,7 +192,6 @@ static void collect_mailbox(struct collector *to, struct slice address)
 {
     char room[MESSAGE_ADDRESS_SIZE_MAX * 2];
     struct slice name = unicode_fold(record_mailbox_of(address), room, sizeof(room));
-    note_letters(to, RECORD_KEY_MAILBOX, record_mailbox_of(address));
     for (size_t i = 0; i < COUNT(mailbox_lengths); i++) {
         collect(to, RECORD_KEY_MAILBOX, first_letters(name, mailbox_lengths[i]));
     }
@@ -265,7 +247,6 @@ static void collect_words(struct collector *to, enum record_key_kind kind, struc
     char room[MESSAGE_SUBJECT_SIZE_MAX * 2];
     const struct slice folded = unicode_fold(text, room, sizeof(room));
     bool has_dense = false;
-    note_letters(to, kind, text);
     for (struct slice rest = folded; rest.size > 0;) {
         enum unicode_class class = UNICODE_BREAK;
         struct slice run = unicode_next_run(&rest, &class);
@@ -276,7 +257,7 @@ static void collect_words(struct collector *to, enum record_key_kind kind, struc
             has_dense = true;
         }
     }
-    if (has_dense && to->level >= RECORD_LINKS_LEVEL) {
+    if (has_dense) {
         collect_beside(to, kind, folded);
     }
 }
@@ -348,20 +329,17 @@ static void collect_reply_to(struct collector *to, struct slice reply_to)
 static void collect_name(struct collector *to, enum record_key_kind kind, struct slice name)
 {
     char room[MESSAGE_TEXT_SIZE_MAX];
-    /* Lower case is nearly what the earlier releases ask for, and they know no overflow of these. */
-    collect(to, kind,
-            to->is_released ? unicode_lower(name, room, sizeof(room))
-                            : unicode_fold(name, room, sizeof(room)));
+    collect(to, kind, unicode_fold(name, room, sizeof(room)));
 }
 
-/* The facts whose texts are the values of a key. Every cluster gets the keys from before RECORD_KEYS_LEVEL. */
+/* The facts whose texts are the values of a key. */
 static void collect_facts(struct collector *to, const struct message_record *record)
 {
     for (const struct fact_row *row = fact_rows; row < fact_rows + FACT_COUNT; row++) {
         size_t count = 0;
         const struct slice *texts = row->is_name ? fact_texts(row, record, &count) : NULL;
         const unsigned level = count > 0 ? key_row_get(row->key)->level : 0;
-        for (size_t i = 0; (level <= to->level || level < RECORD_KEYS_LEVEL) && i < count; i++) {
+        for (size_t i = 0; level <= to->level && i < count; i++) {
             collect_name(to, row->key, texts[i]);
         }
     }
@@ -403,9 +381,6 @@ static void collect_names(struct collector *to, const struct message_record *rec
 static void collect_read_details(struct collector *to, const struct message_record *record)
 {
     struct slice values[RECORD_DETAIL_VALUES_MAX];
-    if (to->level < RECORD_DETAILS_LEVEL) {
-        return;
-    }
     for (const struct key_row *key = key_rows; key < key_rows + KEY_ROW_COUNT; key++) {
         const size_t count = key->is_detail ? record_detail_read(record, key->kind, values) : 0;
         for (size_t i = 0; i < count; i++) {
@@ -470,9 +445,7 @@ static void collect_results(struct collector *to, const struct message_record *r
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         collect(to, RECORD_KEY_VERDICT, slice_of(record_finding(record, i)));
-        if (to->level >= RECORD_STOPPED_LEVEL) {
-            collect(to, RECORD_KEY_VERDICT, slice_of(record_verdict_second_class(verdicts[i])));
-        }
+        collect(to, RECORD_KEY_VERDICT, slice_of(record_verdict_second_class(verdicts[i])));
     }
     if (record_judgement(record) != NULL) {
         collect(to, RECORD_KEY_VERDICT, slice_of("phishing"));
@@ -489,8 +462,7 @@ static void collect_delivery_term(struct collector *to, struct slice term)
 
 static void collect_deliveries(struct collector *to, const struct message_record *record)
 {
-    if (to->level < RECORD_DELIVERY_LEVEL || record->mid == 0 ||
-        (to->only_looks && to->list->items[0].kind != RECORD_KEY_DELIVERY)) {
+    if (record->mid == 0 || (to->only_looks && to->list->items[0].kind != RECORD_KEY_DELIVERY)) {
         return;
     }
     const union delivery_list deliveries = record_deliveries(record, 0, to->arena);
@@ -510,7 +482,7 @@ static void collect_deliveries(struct collector *to, const struct message_record
 
 static void collect_awaited(struct collector *to, const struct message_record *record)
 {
-    if (to->level < RECORD_HAND_OVER_LEVEL || to->only_looks) {
+    if (to->only_looks) {
         return;
     }
     uint64_t mids[MESSAGE_NEXT_MIDS_MAX];
@@ -524,7 +496,7 @@ static void collect_awaited(struct collector *to, const struct message_record *r
 static void collect_gateways(struct collector *to, const struct message_record *record)
 {
     collect(to, RECORD_KEY_SERIAL, record->serial);
-    for (size_t i = 0; to->level >= RECORD_CHAIN_LEVEL && i < record->relations.count; i++) {
+    for (size_t i = 0; i < record->relations.count; i++) {
         if (slice_is(record->relations.items[i].relation, MESSAGE_HANDED_BY)) {
             collect(to, RECORD_KEY_SERIAL, record->relations.items[i].serial);
         }
@@ -557,12 +529,6 @@ static void collect_recipient_domains(struct collector *to, struct slice address
     }
 }
 
-static void collect_recipient(struct collector *to, struct slice address)
-{
-    collect_mailbox(to, address);
-    collect_recipient_domains(to, address);
-}
-
 /* The sender's domain is usually an observable, and then it has its keys already. */
 static void collect_sender(struct collector *to, const struct message_record *record)
 {
@@ -570,7 +536,7 @@ static void collect_sender(struct collector *to, const struct message_record *re
     struct slice name = record_mailbox_of(record->sender);
     const struct slice untagged = sender_strip_batv(record->sender);
     collect_mailbox(to, record->sender);
-    if (to->level >= RECORD_LINKS_LEVEL && untagged.size < record->sender.size) {
+    if (untagged.size < record->sender.size) {
         collect_mailbox(to, untagged);
     }
     if (name.size == record->sender.size) {
@@ -589,7 +555,7 @@ static void collect_sender(struct collector *to, const struct message_record *re
 static void collect_class(struct collector *to, const struct message_record *record)
 {
     char both[3 * RECORD_WORD_SIZE_MAX];
-    struct slice class = slice_of(record_class_at_level(record, to->level));
+    struct slice class = slice_of(record_class(record));
     if (!slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB))) {
         collect(to, RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL));
         collect(to, RECORD_KEY_CLASS, class);
@@ -660,7 +626,6 @@ static void collect_from_domains(struct collector *to, const struct message_reco
     }
 }
 
-/* Members below RECORD_ANSWERS_LEVEL know no value for TLS that was not logged. */
 static void collect_tls(struct collector *to, const struct message_record *record)
 {
     const struct slice *protocols = record->tls_out.items;
@@ -668,14 +633,14 @@ static void collect_tls(struct collector *to, const struct message_record *recor
     const struct slice arrival = slice_of(record_tls_in(record));
     if (!slice_equal(arrival, not_logged)) {
         collect(to, RECORD_KEY_TLS_IN, arrival);
-    } else if (to->level >= RECORD_ANSWERS_LEVEL) {
+    } else {
         collect(to, RECORD_KEY_TLS_IN, not_logged);
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_IN));
     }
     for (size_t i = 0; i < record->tls_out.count; i++) {
         collect(to, RECORD_KEY_TLS_OUT, slice_of(record_tls_term(protocols[i])));
     }
-    if (to->level >= RECORD_ANSWERS_LEVEL && record_tls_out_is_missing(record)) {
+    if (record_tls_out_is_missing(record)) {
         collect(to, RECORD_KEY_TLS_OUT, not_logged);
     }
 }
@@ -686,7 +651,7 @@ static void collect_reason(struct collector *to, const struct message_record *re
     if (record_reason_is_lost(record, disposition, response)) {
         to->overflow |= UINT64_C(1) << RECORD_KEY_REASON;
     } else {
-        collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response, to->level)));
+        collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response)));
     }
 }
 
@@ -726,10 +691,10 @@ static void collect_not_stored(struct collector *to, const struct message_record
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_MESSAGE));
         return;
     }
-    if (record->cut && to->level >= RECORD_ANSWERS_LEVEL) {
+    if (record->cut) {
         collect_cut(to, record);
     }
-    for (size_t i = 0; to->level >= RECORD_DELIVERY_LEVEL && i < record->verdicts.count; i++) {
+    for (size_t i = 0; i < record->verdicts.count; i++) {
         if (slice_is(record->verdicts.items[i], RECORD_VERDICT_FILES_CUT)) {
             collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FILES));
         }
@@ -783,7 +748,7 @@ static void collect_each_recipient(struct collector *to, const struct message_re
 static void collect_files(struct collector *to, const struct message_record *record)
 {
     const struct message_attachment *attachments = record->attachments.items;
-    for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
+    for (size_t i = 0; i < record->attachments.count; i++) {
         collect_name(to, RECORD_KEY_FILE, attachments[i].name);
     }
 }
@@ -791,17 +756,13 @@ static void collect_files(struct collector *to, const struct message_record *rec
 static void collect_extensions(struct collector *to, const struct message_record *record)
 {
     const struct message_attachment *attachments = record->attachments.items;
-    for (size_t i = 0; to->level >= RECORD_ANSWERS_LEVEL && i < record->attachments.count; i++) {
+    for (size_t i = 0; i < record->attachments.count; i++) {
         collect_extension(to, attachments[i].name, true);
     }
 }
 
 static void collect_sizes(struct collector *to, const struct message_record *record)
 {
-    const bool is_web = record_form_of(record)->kind == RECORD_WEB;
-    if (to->level < (is_web ? RECORD_DETAILS_LEVEL : RECORD_ANSWERS_LEVEL)) {
-        return;
-    }
     for (size_t i = 0; message_size_key(record->size, i).size > 0; i++) {
         collect(to, RECORD_KEY_SIZE, message_size_key(record->size, i));
     }
@@ -810,7 +771,7 @@ static void collect_sizes(struct collector *to, const struct message_record *rec
 /* Mail that was rejected as a whole needs no key for its addresses. The last key says that none is missing. */
 static void collect_report_keys(struct collector *to, const struct message_record *record)
 {
-    if (to->level < REPORT_KEYS_LEVEL || to->only_looks) {
+    if (to->only_looks) {
         return;
     }
     collect(to, REPORT_KEY_KIND,
@@ -846,10 +807,8 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_deliveries(to, stored);
     collect_facts(to, stored);
     collect_gateways(to, record);
-    if (!to->is_released) {
-        collect_details(to, stored);
-    }
-    if (to->level >= MESSAGE_ROUTE_LEVEL && record_form_of(stored)->kind == RECORD_MESSAGE) {
+    collect_details(to, stored);
+    if (record_form_of(stored)->kind == RECORD_MESSAGE) {
         collect_not_stored(to, stored);
         collect_route(to, stored);
         collect_from_domains(to, stored);
@@ -872,16 +831,11 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_words(to, RECORD_KEY_WORD, header_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
     collect_words(to, RECORD_KEY_WORD, record->subject);
-    if (to->level < MESSAGE_ROUTE_LEVEL) {
-        collect_each_recipient(to, record, collect_recipient);
-        collect_files(to, record);
-    } else {
-        /* Top lists count by domains and files. The beginnings of mailboxes only make a search faster. */
-        collect_each_recipient(to, record, collect_recipient_domains);
-        collect_files(to, record);
-        collect_each_recipient(to, record, collect_mailbox);
-        collect_report_keys(to, stored);
-    }
+    /* Top lists count by domains and files. The beginnings of mailboxes only make a search faster. */
+    collect_each_recipient(to, record, collect_recipient_domains);
+    collect_files(to, record);
+    collect_each_recipient(to, record, collect_mailbox);
+    collect_report_keys(to, stored);
 }
 
 /* The last keys give way to those that say what was left out. */
@@ -890,10 +844,10 @@ static void mark_overflow(struct collector *to)
     const struct slice mark = slice_of(RECORD_KEY_OVERFLOW);
     size_t marks = (size_t)__builtin_popcountll(to->overflow);
     while (to->count + marks > to->count_max ||
-           to->size + marks * (mark.size + to->key_cost) > to->size_max) {
+           to->size + marks * (mark.size + KEY_COST) > to->size_max) {
         const struct record_key *last = &to->list->items[--to->list->count];
         to->count--;
-        to->size -= last->value.size + to->key_cost;
+        to->size -= last->value.size + KEY_COST;
         to->overflow |= UINT64_C(1) << (unsigned)last->kind;
         marks = (size_t)__builtin_popcountll(to->overflow);
     }
@@ -907,14 +861,11 @@ static void mark_overflow(struct collector *to)
 void record_derived_keys(const struct message_record *record, const struct codec_list *targets,
                          uint64_t level, struct arena *arena, struct record_key_list *out)
 {
-    const bool is_released = level < RECORD_KEYS_LEVEL;
     struct collector to = {.list = out,
                            .arena = arena,
                            .first = out->count,
                            .level = level,
-                           .is_released = is_released,
-                           .key_cost = is_released ? KEY_COST_RELEASED : KEY_COST_PACKED,
-                           .count_max = is_released ? RELEASED_KEYS_MAX : RECORD_DERIVED_KEYS_MAX,
+                           .count_max = RECORD_DERIVED_KEYS_MAX,
                            .size_max = RECORD_DERIVED_KEYS_SIZE_MAX};
     derive(&to, record, targets);
     mark_overflow(&to);
@@ -930,7 +881,7 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
     if (record_key_may_be_missing(asked->items[0].kind)) {
         struct message_record indexed = *record;
         indexed.observables = message_outside_observables(record, arena);
-        record_link_targets(record, to.level, arena, &targets);
+        record_link_targets(record, arena, &targets);
         derive(&to, &indexed, &targets);
     } else {
         record_keys(record, arena, &stored);

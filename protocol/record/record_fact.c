@@ -146,15 +146,8 @@ void facts_drop(struct message_record *record)
 void message_record_reduce(struct message_record *record, uint64_t level)
 {
     for (const struct fact_row *row = fact_rows; row < fact_rows + FACT_COUNT; row++) {
-        if (row->level > level && row->level > 1) {
+        if (row->level > level) {
             memset(fact_place(row, record), 0, row->size);
         }
-    }
-    /* Two members of list items are newer than their lists. */
-    for (size_t i = 0; level < RECORD_HAND_OVER_LEVEL && i < record->relations.count; i++) {
-        record->relations.items[i].serial = (struct slice){0};
-    }
-    for (size_t i = 0; level < RECORD_DELIVERY_LEVEL && i < record->actions.count; i++) {
-        record->actions.items[i].recipients_unknown = false;
     }
 }

@@ -42,9 +42,9 @@ static const struct codec_field web_fields[] = {
 static const struct codec web_view_codec = CODEC(struct message_record, "web request", web_fields);
 
 const struct record_form record_forms[RECORD_FORM_COUNT] = {
-    {RECORD_WEB, RECORD_DIRECTION_WEB, "request ", MESSAGE_RECORD_LEVEL, &web_view_codec},
-    {RECORD_MESSAGE, RECORD_DIRECTION_FILE, "verdict ", 0, &message_view_codec},
-    {RECORD_MESSAGE, NULL, "icid ", 0, &message_view_codec},
+    {RECORD_WEB, RECORD_DIRECTION_WEB, "request ", &web_view_codec},
+    {RECORD_MESSAGE, RECORD_DIRECTION_FILE, "verdict ", &message_view_codec},
+    {RECORD_MESSAGE, NULL, "icid ", &message_view_codec},
 };
 
 const struct record_form *record_form_of(const struct message_record *record)

@@ -37,7 +37,7 @@ static const struct reason_row sentences[] = {
     {"sender", "sender"},
 };
 
-/* From RECORD_STOPPED_LEVEL on, these go first. "By RAT" is also the beginning of "by rate limit". */
+/* These go first. "By RAT" is also the beginning of "by rate limit". */
 static const struct reason_row limits[] = {
     {"by Receiving Control", "limit"},
     {"by rate", "limit"},
@@ -72,11 +72,10 @@ static const char *find_reason(struct slice words, const struct reason_row *rows
     return NULL;
 }
 
-static const char *reason_of_sentence(struct slice response, uint64_t level)
+static const char *reason_of_sentence(struct slice response)
 {
     const struct slice own = own_words(response);
-    const char *limit =
-        level >= RECORD_STOPPED_LEVEL ? find_reason(own, limits, COUNT(limits)) : NULL;
+    const char *limit = find_reason(own, limits, COUNT(limits));
     return limit != NULL ? limit : find_reason(own, sentences, COUNT(sentences));
 }
 
@@ -112,15 +111,14 @@ static const char *reason_of_first_code(struct slice response)
     return reason;
 }
 
-const char *record_reason(struct slice disposition, struct slice response, uint64_t level)
+const char *record_reason(struct slice disposition, struct slice response)
 {
     const bool is_bounce = message_disposition_is(disposition, MESSAGE_BOUNCED);
     if (!is_bounce && !message_disposition_is(disposition, MESSAGE_REJECTED)) {
         return NULL;
     }
     const char *by_code = reason_of_first_code(response);
-    const char *by_sentence =
-        is_bounce && by_code != NULL ? NULL : reason_of_sentence(response, level);
+    const char *by_sentence = is_bounce && by_code != NULL ? NULL : reason_of_sentence(response);
     if (by_sentence != NULL) {
         return by_sentence;
     }
@@ -129,8 +127,7 @@ const char *record_reason(struct slice disposition, struct slice response, uint6
 
 bool record_reason_is_check(struct slice disposition, struct slice response)
 {
-    const struct slice reason =
-        slice_of(record_reason(disposition, response, RECORD_KEYS_LEVEL_MAX));
+    const struct slice reason = slice_of(record_reason(disposition, response));
     return slice_is(reason, "filter") ||
            (slice_is(reason, "policy") && message_disposition_is(disposition, MESSAGE_REJECTED) &&
             slice_has_caseless(own_words(response), "DMARC"));
@@ -154,7 +151,7 @@ const char *record_reason_told(struct slice disposition, struct slice response)
     if (message_disposition_is(disposition, MESSAGE_PENDING)) {
         return reason_of_delay(response);
     }
-    const char *reason = record_reason(disposition, response, RECORD_KEYS_LEVEL_MAX);
+    const char *reason = record_reason(disposition, response);
     return reason != NULL && strcmp(reason, "other") != 0 ? reason : NULL;
 }
 
@@ -171,5 +168,5 @@ const char *message_outcome_reason(const struct message_record *record,
 {
     return record_reason_is_lost(record, outcome->disposition, outcome->response)
                ? NULL
-               : record_reason(outcome->disposition, outcome->response, RECORD_KEYS_LEVEL_MAX);
+               : record_reason(outcome->disposition, outcome->response);
 }

@@ -14,7 +14,7 @@
 
 /* One of the terms of the key `reason`; NULL if the outcome is neither a bounce nor a rejection. `level` is that of
  * the cluster's keys. */
-const char *record_reason(struct slice disposition, struct slice response, uint64_t level);
+const char *record_reason(struct slice disposition, struct slice response);
 
 /* Whether the gateway's own words say that a filter or DMARC has bounced or rejected the message. */
 bool record_reason_is_check(struct slice disposition, struct slice response);

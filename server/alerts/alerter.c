@@ -96,7 +96,6 @@ static void release_look(struct chore *chore)
 static const struct chore_row row = {
     .name = "alerts",
     .needs_leader = true,
-    .needs_command = COMMAND_ALERTS_RAISE,
     /* The look must also see the alerts of the command before. */
     .needs_flush = true,
     .retry_ms = RETRY_MS,

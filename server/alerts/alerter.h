@@ -25,8 +25,7 @@
  * Without findings the mark follows only now and then, which spares the log an entry every second. A new
  * leader looks at those records again, and finds nothing either.
  *
- * The mark begins at the last record that was stored when the cluster rose to level 4. Below that level
- * nothing is done, and delivered malware is only a problem (health/problems_mail.c).
+ * The mark begins at the last record that was stored when the cluster rose to level 4.
  *
  * An alert names the people who received the mail or reached the site. If everything was stopped, it names those who
  * would have. When a held message is released and its delivery is logged, its recipients count as having received it.

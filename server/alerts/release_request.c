@@ -201,7 +201,6 @@ void release_settler_init(struct release_settler *settler, struct chore_runner *
 {
     static const struct chore_row row = {.name = "requests for a release",
                                          .needs_leader = true,
-                                         .needs_command = COMMAND_RELEASE_SETTLE,
                                          .needs_flush = true,
                                          .retry_ms = RETRY_MS,
                                          .begin = begin,

@@ -126,20 +126,13 @@ static bool is_same_reply(const struct entry_reply *left, const struct entry_rep
            left->is_stopped == right->is_stopped;
 }
 
-bool visits_have_level(const struct daemon *daemon, uint64_t level)
-{
-    uint64_t present = 0;
-    return !failed(store_level(daemon->store, &present)) && present >= level;
-}
-
 static bool take_setup(struct visit *visit, struct command *out)
 {
     struct appliance_entry *entry = &visit->entry;
     const struct coded shown = reason_show(&visit->arena, &visit->filter_fault);
     const struct entry_setup setup = {visit->is_serial_seen, shown.text, shown};
-    if ((setup.is_serial_seen == entry->is_serial_seen &&
-         slice_equal(setup.filter_fault, entry->filter_fault)) ||
-        !visits_have_level(visit->daemon, command_level(COMMAND_ENTRY_REVIEW))) {
+    if (setup.is_serial_seen == entry->is_serial_seen &&
+        slice_equal(setup.filter_fault, entry->filter_fault)) {
         return false;
     }
     entry->is_serial_seen = setup.is_serial_seen;

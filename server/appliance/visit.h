@@ -104,9 +104,6 @@ bool visit_is_over(const struct visit *visit);
  * was, for the caller to put back. */
 uint64_t visit_shorten(struct visit *visit, unsigned parts);
 
-/* On the loop: do all members know this level? */
-bool visits_have_level(const struct daemon *daemon, uint64_t level);
-
 /* Regularly, and when the leader changes: ends the visits that waited beyond their deadline, and
  * cancels those of an earlier term. */
 void visits_step(struct daemon *daemon);

@@ -300,8 +300,8 @@ static void refresh(struct chore *chore, uint64_t now_ms)
     struct daemon *daemon = chore->daemon;
     struct arena arena = {0};
     struct archive_view view = {0};
-    const bool is_due = daemon_leads(daemon) && store_takes(daemon->store, COMMAND_ARCHIVE_COUNT) &&
-                        !failed(store_archive(daemon->store, &arena, &view));
+    const bool is_due =
+        daemon_leads(daemon) && !failed(store_archive(daemon->store, &arena, &view));
     (void)now_ms;
     if (!is_due || view.generation != checker->generation) {
         *checker = (struct archive_checker){.chore = *chore,
@@ -316,7 +316,6 @@ static void refresh(struct chore *chore, uint64_t now_ms)
 static const struct chore_row row = {
     .name = "check",
     .needs_leader = true,
-    .needs_command = COMMAND_ARCHIVE_COUNT,
     .needs_resume = true,
     .refresh = refresh,
     .begin = begin_round,

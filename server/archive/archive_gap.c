@@ -214,7 +214,6 @@ static void refresh(struct chore *chore, uint64_t now_ms)
 static const struct chore_row row = {
     .name = "compare the archive with a restored backup",
     .needs_leader = true,
-    .needs_command = COMMAND_ARCHIVE_GAP,
     .needs_flush = true,
     .retry_ms = 10000,
     .refresh = refresh,

@@ -22,10 +22,6 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
     struct judgement_recorder *recorder = chore->owner;
     struct store *store = chore->daemon->store;
     struct alert_counters counters;
-    uint64_t level = 0;
-    if (failed(store_level(store, &level)) || level < RECORD_JUDGEMENT_LEVEL) {
-        return OK;
-    }
     if (recorder->term != chore->daemon->event.term) {
         recorder->term = chore->daemon->event.term;
         recorder->has_listed = false;

@@ -212,9 +212,7 @@ struct codec_list triage_links_list(const struct triage_features *features)
 bool triage_links_await_index(const struct triage_features *features)
 {
     struct report *report = features->report;
-    struct codec_list indexed;
-    struct codec_list all;
-    record_link_targets(features->record, store_key_level(report->store), &report->arena, &indexed);
-    record_link_targets(features->record, RECORD_KEYS_LEVEL_MAX, &report->arena, &all);
-    return indexed.count < all.count;
+    struct codec_list targets;
+    record_link_targets(features->record, &report->arena, &targets);
+    return targets.count > 0 && store_key_level(report->store) < RECORD_ANSWERS_LEVEL;
 }

@@ -417,7 +417,7 @@ static void merge_marks(struct arena *arena, struct codec_list *kept, struct cod
     wave_set_sort(kept);
 }
 
-/* Below WAVE_WATCH_LEVEL, `later` has no sequence, and nothing is added. */
+/* If it was stored below WAVE_WATCH_LEVEL, `later` has no sequence, and nothing is added. */
 static void merge_watch(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
 {
     struct slice search = later->search;

@@ -46,8 +46,6 @@ static const unsigned moves[CASEBOOK_STATE_COUNT] = {
 
 #undef BEGIN
 
-#define WITHHELD_LEVEL 3 /* Of the cluster, from which on commands can name withheld observables. */
-
 static const struct back_off retries = {CASEBOOK_RETRY_MS_MIN, CASEBOOK_RETRY_MS_MAX};
 
 static void become(struct casebook *casebook, enum casebook_state next)
@@ -158,13 +156,13 @@ static bool is_withheld(const struct case_work *work, const struct observable *o
     return withheld_by(&withheld, observable->type, observable->value) != 0;
 }
 
-/* The observables of the case that must not be written. Older members cannot be told of them. */
+/* The observables of the case that must not be written. */
 static void list_withheld(const struct case_work *work, struct arena *arena, struct codec_list *out)
 {
     const struct case_observable *all = work->view.observables.items;
     struct observable *items = arena_alloc(arena, work->view.observables.count, sizeof *items);
     *out = (struct codec_list){.items = items};
-    for (size_t i = 0; i < work->view.observables.count && work->level >= WITHHELD_LEVEL; i++) {
+    for (size_t i = 0; i < work->view.observables.count; i++) {
         if (is_withheld(work, &all[i].observable)) {
             items[out->count++] = all[i].observable;
         }
@@ -213,16 +211,13 @@ static bool sends_withheld(const struct case_work *work)
     return false;
 }
 
-/* The case or the omissions changed while the step was proposed, or the cluster's level is too low.
+/* The case or the omissions changed while the step was proposed.
  * The next look finds that the step was not taken. */
-static void drop_step(struct casebook *casebook, const struct case_work *work)
+static void drop_step(struct casebook *casebook)
 {
     case_doubts_set(&casebook->doubts, casebook->id, 0);
     become(casebook, CASEBOOK_IDLE);
     casebook->steps = 0;
-    if (work->level < WITHHELD_LEVEL) {
-        settle(casebook, CASE_FAULT_REFUSED, reason_of(CODED_CASEBOOK_WITHHELD()));
-    }
 }
 
 static void send_step(struct casebook *casebook, const struct case_work *work,
@@ -235,7 +230,7 @@ static void send_step(struct casebook *casebook, const struct case_work *work,
         case_doubts_set(&casebook->doubts, casebook->id, 0);
         become(casebook, CASEBOOK_IDLE);
     } else if (sends_withheld(work)) {
-        drop_step(casebook, work);
+        drop_step(casebook);
     } else if (!casebook_write_step(work, external_id, path, &method, &casebook->body)) {
         start(casebook, CASEBOOK_WRITING, fail(STATUS_NO_MEMORY, "write a casebook"));
     } else {

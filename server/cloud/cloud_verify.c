@@ -7,18 +7,12 @@
 #include "cloud_state.h"
 #include "store/command.h"
 
-static bool keeps_organisations(const struct cloud *cloud)
-{
-    uint64_t level = 0;
-    return !failed(store_level(cloud->context.store, &level)) && level >= REGISTRATION_OWNER_LEVEL;
-}
-
 /* One that was verified before organisations were kept is due like a new one. */
 static struct status credentials(void *context, struct arena *arena, struct codec_list *out)
 {
     const struct cloud *cloud = context;
     struct status status = store_credentials(cloud->context.store, arena, out);
-    if (failed(status) || !keeps_organisations(cloud)) {
+    if (failed(status)) {
         return status;
     }
     struct credential_view *all = out->items;
@@ -57,12 +51,8 @@ static void on_proposed(struct cloud *cloud, bool applied)
 
 static struct status propose(void *context, const struct command *command)
 {
-    struct command known = *command;
-    if (!keeps_organisations(context)) {
-        known.body.credential_verified.organisation = (struct slice){0};
-    }
     return fault_fires(FAULT_VERIFY_PROPOSE) ? fail(STATUS_NO_MEMORY, "propose")
-                                             : cloud_propose(context, &known, on_proposed);
+                                             : cloud_propose(context, command, on_proposed);
 }
 
 static void cloud_paused(void *context, unsigned delay_s, struct status reason)

@@ -156,9 +156,7 @@ struct status admission_of_joiner(struct store *store, const struct rpc_admit *a
     }
     if (!failed(status)) {
         admission_add(out, cluster.name.size == 0 ? REFUSAL_NOT_IN_CLUSTER : REFUSAL_NONE);
-        const bool is_too_old =
-            (cluster.level > 1 && admit->level < cluster.level) ||
-            (cluster.is_paused && admit->level < command_level(COMMAND_CLUSTER_RESUME));
+        const bool is_too_old = admit->level < cluster.level;
         admission_add(out, is_too_old ? REFUSAL_OLD_VERSION : REFUSAL_NONE);
         check_name(store, admit, out);
         admission_add(out, registration_state_parse(admit->registration, &state)
@@ -199,9 +197,7 @@ void admission_of_room(const struct rpc_admit *admit, const struct admission_lea
 static bool is_registered_appliance(struct store *store, struct arena *arena, struct slice serial)
 {
     struct registration_view registration;
-    uint64_t level = 0;
-    return !failed(store_level(store, &level)) && level >= REGISTRATION_OWNER_LEVEL &&
-           !failed(store_registration(store, arena, &registration)) &&
+    return !failed(store_registration(store, arena, &registration)) &&
            registration_is_of_appliance(&registration, serial);
 }
 

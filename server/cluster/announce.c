@@ -64,7 +64,7 @@ uint64_t announce_level(const struct config *config, struct store *store)
         return STORE_LEVEL;
     }
     /* The state refuses a level below its own, so an unreadable one does not end the hold. */
-    return failed(store_level(store, &level)) || level == 0 ? 1 : level;
+    return failed(store_level(store, &level)) || level < STORE_LEVEL_MIN ? STORE_LEVEL_MIN : level;
 }
 
 /* ---- What others say ---- */

@@ -24,7 +24,8 @@ struct rpc_announce;
 struct store;
 
 /* The level that this node says it knows. With `hold_level` that is the cluster's, which no leader of any
- * version can then raise: the state refuses a level above a member's. */
+ * version can then raise: the state refuses a level above a member's. Nothing is held below
+ * STORE_LEVEL_MIN. */
 uint64_t announce_level(const struct config *config, struct store *store);
 
 /* Its row in musterd/workers.c. */

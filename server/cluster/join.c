@@ -32,6 +32,7 @@
 #include "base/state_machine.h"
 #include "base/tls.h"
 #include "catalogue/maintenance.h"
+#include "catalogue/refusals.h"
 #include "join_obstacles.h"
 #include "join_request.h"
 #include "join_route.h"
@@ -412,10 +413,9 @@ static void on_leader_named(void *context, struct status status, uint64_t error,
         last_step(joiner)(joiner, status, error, result);
         return;
     }
-    status = joiner->own.count > 0
-                 ? OK
-                 : join_check_leftovers(joiner->daemon, &joiner->token, admitted.level);
-    if (failed(status)) {
+    /* This node could only wait at the gate there, and that cluster may lose what it brings along. */
+    if (admitted.level < STORE_LEVEL_MIN) {
+        status = fail_as(STATUS_REFUSED, CODED_REFUSAL_LEVEL());
         last_step(joiner)(joiner, status, rpc_error_of_status(status.code),
                           slice_of(status.message));
         return;

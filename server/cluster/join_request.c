@@ -30,32 +30,6 @@ static struct status read_leftovers(struct store *store, struct arena *arena, st
     return status;
 }
 
-struct status join_check_leftovers(struct daemon *daemon, const struct join_token *token,
-                                   uint64_t cluster_level)
-{
-    struct arena arena = {0};
-    struct codec_list leftovers = {0};
-    struct slice packed;
-    char cluster_id[2 * sizeof token->cluster_id + 1];
-    if (cluster_level >= REGISTRATION_APPLIANCE_LEVEL) {
-        return OK;
-    }
-    hex_encode((struct slice){.data = token->cluster_id, .size = sizeof token->cluster_id},
-               cluster_id);
-    struct status status = read_leftovers(daemon->store, &arena, &packed);
-    if (!failed(status)) {
-        status = store_leftovers_unpack(packed, &arena, &leftovers);
-    }
-    const struct registration_leftover *all = leftovers.items;
-    for (size_t i = 0; !failed(status) && i < leftovers.count; i++) {
-        if (!slice_equal(all[i].cluster_id, slice_of(cluster_id))) {
-            status = fail_as(STATUS_REFUSED, CODED_LEFTOVERS_NEED_UPGRADE());
-        }
-    }
-    arena_release(&arena);
-    return status;
-}
-
 static struct status state_registration(struct store *store, unsigned question, struct arena *arena,
                                         struct rpc_admit *admit)
 {

@@ -20,11 +20,6 @@ enum join_question {
     JOIN_AS_RESET = 4, /* Of a check: leave out the registration, which a reset ends. */
 };
 
-/* STATUS_REFUSED if a cluster of this level would lose a registration that this node knows of. The cluster's own do not
- * count: it knows them, or has said since its recovery that it may have missed some. */
-MUST_USE struct status join_check_leftovers(struct daemon *daemon, const struct join_token *token,
-                                            uint64_t cluster_level);
-
 /* Append a whole cluster.admit request for the connection with this binding, with the statement about this
  * node signed by its key. It has the token's secret if the token names no members: wipe it. */
 MUST_USE struct status join_request(struct daemon *daemon, const struct join_token *token,

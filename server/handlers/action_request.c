@@ -240,17 +240,13 @@ static struct status on_remedy_asked(struct call *call)
     return OK;
 }
 
-struct status action_set_expiry(const struct call *call, uint64_t expires_ms,
-                                struct remedy_ask *remedy)
+struct status action_set_expiry(uint64_t expires_ms, struct remedy_ask *remedy)
 {
     if (expires_ms == 0) {
         return OK;
     }
     if (!remedy_row(remedy->remedy)->adds_term) {
         return fail_as(STATUS_INVALID, CODED_BLOCK_EXPIRY_MISPLACED());
-    }
-    if (!visits_have_level(call->daemon, STORE_EXPIRIES_LEVEL)) {
-        return fail_as(STATUS_REFUSED, CODED_BLOCK_EXPIRY_NEEDS_UPGRADE());
     }
     if (expires_ms <= clock_now_ms()) {
         return fail_as(STATUS_INVALID, CODED_BLOCK_EXPIRY_PAST());
@@ -264,9 +260,6 @@ struct status action_find_case(struct call *call, struct slice name, uint64_t *o
     struct case_view view;
     if (name.size == 0) {
         return OK;
-    }
-    if (!visits_have_level(call->daemon, STORE_CASE_ACTIONS_LEVEL)) {
-        return fail_as(STATUS_REFUSED, CODED_REMEDY_CASE_NEEDS_UPGRADE());
     }
     const struct status status = case_parse_id(name, out);
     return failed(status) ? status : store_case(call->daemon->store, &call->arena, *out, &view);

@@ -44,8 +44,7 @@ MUST_USE struct status action_request_reply(struct call *call);
 MUST_USE struct status action_find_case(struct call *call, struct slice name, uint64_t *out);
 
 /* Unless `expires_ms` is 0: check it, and give it to the remedy. */
-MUST_USE struct status action_set_expiry(const struct call *call, uint64_t expires_ms,
-                                         struct remedy_ask *remedy);
+MUST_USE struct status action_set_expiry(uint64_t expires_ms, struct remedy_ask *remedy);
 
 /* Store a remedy, and answer when the gateways have had it. */
 MUST_USE struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy);

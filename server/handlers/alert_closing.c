@@ -48,8 +48,7 @@ static struct status close_next(struct call *call)
         if (alert.finding.kind == ALERT_RELEASE) {
             command = (struct command){.type = COMMAND_RELEASE_DECLINE,
                                        .body.release_decline = {number, asked->note}};
-        } else if ((asked->alerts.count > 1 || asked->verdict != ALERT_VERDICT_NONE) &&
-                   store_takes(call->daemon->store, COMMAND_ALERTS_CLOSE)) {
+        } else if (asked->alerts.count > 1 || asked->verdict != ALERT_VERDICT_NONE) {
             ((struct closed_alert *)closing->gathered.items)[closing->gathered.count++].number =
                 number;
             continue;

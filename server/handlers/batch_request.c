@@ -20,13 +20,6 @@
 
 _Static_assert(REMEDY_ITEMS_MAX == STORE_BATCH_ITEMS_MAX, "a request fits a command");
 
-struct status batch_check_level(const struct call *call)
-{
-    return store_takes(call->daemon->store, COMMAND_REMEDIES_ASK)
-               ? OK
-               : fail_as(STATUS_REFUSED, CODED_REMEDY_BATCH_NEEDS_UPGRADE());
-}
-
 /* ---- Items ---- */
 
 static struct status read_block(struct call *call, const struct rpc_remedy_item *item,
@@ -101,7 +94,7 @@ static struct status read_item(struct call *call, struct rpc_remedy_item *item,
     }
     out->casebook = state->casebook;
     action_request_fill(call, &out->ask);
-    return action_set_expiry(call, item->expires_ms, out);
+    return action_set_expiry(item->expires_ms, out);
 }
 
 static bool repeats_copy(const struct remedy_ask *all, size_t index)
@@ -184,8 +177,7 @@ struct status batch_request_begin(struct call *call)
     if (failed(status) || call->answered) {
         return status;
     }
-    status = in->items.count > 0 ? batch_check_level(call)
-                                 : fail_as(STATUS_INVALID, CODED_REMEDY_BATCH_EMPTY());
+    status = in->items.count > 0 ? OK : fail_as(STATUS_INVALID, CODED_REMEDY_BATCH_EMPTY());
     if (!failed(status)) {
         status = restore_pause_check(call->daemon->store, RPC_REMEDY_START);
     }

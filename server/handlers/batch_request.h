@@ -33,9 +33,6 @@ struct batch_request {
     struct codec_list gateways;
 };
 
-/* STATUS_REFUSED while the cluster takes no batches. */
-MUST_USE struct status batch_check_level(const struct call *call);
-
 /* Both return as a handler does. Once the command with the batch is applied, the request's `reply` answers. */
 MUST_USE struct status batch_request_begin(struct call *call);
 MUST_USE struct status batch_request_propose(struct call *call, struct command *command);

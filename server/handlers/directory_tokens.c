@@ -105,7 +105,6 @@ void directory_tokens_init(struct directory_tokens *tokens, struct chore_runner 
 {
     static const struct chore_row row = {.name = "directory tokens",
                                          .needs_leader = true,
-                                         .needs_command = COMMAND_API_TOKEN_REVOKE,
                                          .interval_ms = LOOK_MS,
                                          .retry_ms = LOOKUPS_MS,
                                          .refresh = refresh,

@@ -22,12 +22,6 @@
 #include "store/command.h"
 #include "store/mailbox.h"
 
-/* Below their level, no alerts must not look like a quiet day. */
-static bool has_alerts(const struct call *call)
-{
-    return store_takes(call->daemon->store, COMMAND_ALERTS_RAISE);
-}
-
 /* The search of a malware alert begins with its file's digest, if the log has one. An alert with a wider scope
  * has other files, too. */
 static bool is_withdrawn(struct call *call, const struct alert_view *alert)
@@ -150,9 +144,6 @@ struct status handle_alert_list(struct call *call, const struct rpc_alert_query 
 {
     struct codec_list all;
     struct alert_page page;
-    if (!has_alerts(call)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     struct status status = store_alerts(call->daemon->store, &call->arena, &all);
     if (!failed(status)) {
         status = alert_queue_read(all, in, &page);
@@ -162,9 +153,6 @@ struct status handle_alert_list(struct call *call, const struct rpc_alert_query 
 
 static struct status find_alert(struct call *call, uint64_t number, struct alert_view *out)
 {
-    if (!has_alerts(call)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct status status = store_alert(call->daemon->store, &call->arena, number, out);
     if (status.code == STATUS_NOT_FOUND) {
         return fail_as(STATUS_NOT_FOUND, CODED_ALERT_UNKNOWN(number));
@@ -250,10 +238,6 @@ static struct status read_closing(struct call *call, const struct rpc_alert_done
             return fail_as(STATUS_INVALID, CODED_ALERT_VERDICT_UNKNOWN());
         }
     }
-    if ((in->note.size > 0 && !store_takes(call->daemon->store, COMMAND_ALERT_REOPEN)) ||
-        (in->verdict.size > 0 && !store_takes(call->daemon->store, COMMAND_ALERTS_CLOSE))) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     union list_of_rpc_alert_number *alerts = &out->alerts;
     alerts->items = arena_alloc(&call->arena, in->alerts.count + 1, sizeof *alerts->items);
     for (size_t i = 0; i < in->alerts.count; i++) {
@@ -333,10 +317,6 @@ struct status handle_report_reported(struct call *call, const struct rpc_report_
 {
     struct store *store = call->daemon->store;
     struct report_count count;
-    uint64_t level = 0;
-    if (failed(store_level(store, &level)) || level < RPC_ALERT_QUEUE_LEVEL) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct status status =
         store_report_count(store, in->since_ms, in->until_ms, clock_now_ms(), &count);
     if (failed(status)) {

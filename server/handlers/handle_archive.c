@@ -268,9 +268,6 @@ static struct status store_place(struct call *call, const struct trial *trial)
     const struct rpc_archive_enable *in = call->in;
     struct buffer sealed = {0};
     const struct slice question = question_of(call, trial);
-    if (needs_claim(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
-        return call_fail_unchanged(call, fail_as(STATUS_REFUSED, CODED_ARCHIVE_NEEDS_ADOPTION()));
-    }
     if (question.size > 0 && !in->confirmed) {
         return reply_status(call, question);
     }
@@ -312,9 +309,6 @@ static struct status on_tried(struct read_job *job)
 
 struct status handle_archive_enable(struct call *call, const struct rpc_archive_enable *in)
 {
-    if (!store_takes(call->daemon->store, COMMAND_ARCHIVE_ENABLE)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     if ((in->user.size == 0) != (in->password.size == 0)) {
         return fail_as(STATUS_INVALID, CODED_ARCHIVE_LOGIN_INCOMPLETE());
     }
@@ -340,9 +334,6 @@ struct status handle_archive_enable(struct call *call, const struct rpc_archive_
 
 static struct status read_view(struct call *call, struct archive_view *out)
 {
-    if (!store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct status status = store_archive(call->daemon->store, &call->arena, out);
     return status.code == STATUS_NOT_FOUND ? fail_as(STATUS_REFUSED, CODED_ARCHIVE_NOT_ENABLED())
                                            : status;

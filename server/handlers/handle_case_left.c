@@ -199,9 +199,6 @@ struct status handle_case_tick(struct call *call, const struct rpc_case_tick *in
     if (kind == LEFT_KIND_COUNT) {
         return fail_as(STATUS_INVALID, CODED_CASE_TICK_KIND_UNKNOWN());
     }
-    if (!store_takes(call->daemon->store, COMMAND_CASE_TICK)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     uint64_t id = 0;
     const struct status status = case_find(call, in->casebook, &id);
     if (failed(status)) {

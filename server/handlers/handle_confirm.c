@@ -97,21 +97,11 @@ static struct status reply_stored(struct call *call, const struct action_view *f
                : reply(call, first->casebook, first->batch);
 }
 
-/* The case is stored by itself if there are no items, or if members of 0.6.0 still need two commands. */
+/* The case is stored by itself if there are no items. */
 static struct status on_case_stored(struct call *call)
 {
-    struct confirming *state = call->state;
-    const uint64_t casebook = state->casebook != 0 ? state->casebook : call->applied_value;
-    struct command command = {.type = COMMAND_REMEDIES_ASK,
-                              .body.remedies_ask = state->items.batch};
-    struct remedy_ask *items = state->items.batch.items.items;
-    if (state->items.batch.items.count == 0) {
-        return reply(call, casebook, 0);
-    }
-    for (size_t i = 0; i < state->items.batch.items.count; i++) {
-        items[i].casebook = casebook;
-    }
-    return batch_request_propose(call, &command);
+    const struct confirming *state = call->state;
+    return reply(call, state->casebook != 0 ? state->casebook : call->applied_value, 0);
 }
 
 static struct status on_removal_stored(struct call *call)
@@ -166,7 +156,7 @@ static struct status propose(struct call *call, struct command *filing)
     if (state->items.batch.items.count == 0 && state->removal.copies.count > 0) {
         return call_propose(call, &command, on_removal_stored);
     }
-    if (state->items.batch.items.count == 0 || !store_takes(call->daemon->store, command.type)) {
+    if (state->items.batch.items.count == 0) {
         return call_propose(call, filing, on_case_stored);
     }
     return batch_request_propose(call, &command);
@@ -204,9 +194,7 @@ struct status handle_case_confirm(struct call *call, const struct rpc_confirmati
     state->query = in->query;
     if (in->query.casebook.size == 0) {
         state->query.casebook = contained_find_of_plan(call, &in->plan);
-        if (visits_have_level(call->daemon, WAVE_WATCH_LEVEL)) {
-            state->audit_seen = store_audit_last(call->daemon->store);
-        }
+        state->audit_seen = store_audit_last(call->daemon->store);
     }
     /* Mail that has come since the plan stays out of the case. */
     state->query.search.until_ms = in->plan.until_ms;

@@ -207,9 +207,7 @@ static struct slice choose_title(struct call *call, const struct rpc_wave *wave,
     if (title.size > 0 && !is_withheld && !quotes(title, offered) && !quotes_wave(title, wave)) {
         return title;
     }
-    if (visits_have_level(call->daemon, STORE_CASE_CAMPAIGN_LEVEL)) {
-        *subject = title;
-    }
+    *subject = title;
     (void)clock_format(wave->first_ms, time);
     return view_text(&call->arena, "Email campaign, %.10s %.5s UTC", time, time + 11);
 }
@@ -294,36 +292,15 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
     return status;
 }
 
-/* Take off what members below WAVE_LEFT_LEVEL cannot read. */
-static void reduce_people(struct rpc_wave *wave)
-{
-    for (size_t i = 0; i < wave->lists.count; i++) {
-        const struct codec_list rows = ((struct rpc_wave_list *)wave->lists.items)[i].rows;
-        for (size_t k = 0; k < rows.count; k++) {
-            struct rpc_wave_person *person = (struct rpc_wave_person *)rows.items + k;
-            person->address = (struct slice){0};
-            person->removed = 0;
-        }
-    }
-}
-
 static struct status open_case(struct call *call, struct rpc_wave *wave, struct codec_list chosen)
 {
     const struct containing *containing = call->state;
     struct rpc_case_new opening = containing->opening;
     struct buffer stored = {0};
     wave->guesses = containing->query.guesses;
-    if (visits_have_level(call->daemon, WAVE_LEFT_LEVEL)) {
-        wave->left = containing->query.left;
-        wave->has_left = containing->query.has_left;
-        *(containing->query.releases ? &wave->harmless : &wave->harmful) = chosen;
-    } else {
-        reduce_people(wave);
-    }
-    if (!visits_have_level(call->daemon, CODED_FIELD_LEVEL)) {
-        /* Older members decode the stored wave strictly. */
-        wave->gaps.missing.reason_coded = (struct coded){0};
-    }
+    wave->left = containing->query.left;
+    wave->has_left = containing->query.has_left;
+    *(containing->query.releases ? &wave->harmless : &wave->harmful) = chosen;
     for (size_t i = 0; i < wave->messages.count; i++) {
         name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
     }
@@ -735,8 +712,7 @@ static void prepare_watch(struct call *call, struct wave_job *job)
 {
     struct rpc_wave *wave = &job->reading.wave;
     struct alert_counters counters;
-    if (visits_have_level(call->daemon, WAVE_WATCH_LEVEL) &&
-        !failed(store_alert_counters(call->daemon->store, &counters))) {
+    if (!failed(store_alert_counters(call->daemon->store, &counters))) {
         wave->sequence = counters.last_sequence;
         wave->sites = job->sites;
         wave->is_of_search = !is_triaged(job->containing);

@@ -147,22 +147,6 @@ struct addition {
     struct buffer sealed;
 };
 
-#define APJC_LEVEL 3
-
-/* An older member that came to lead would refuse the API client. */
-static struct status check_members_know_apjc(struct call *call)
-{
-    struct codec_list list = {0};
-    struct status status = store_members(call->daemon->store, &call->arena, &list);
-    const struct member *members = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (members[i].standing != STANDING_REMOVED && members[i].level < APJC_LEVEL) {
-            status = fail_as(STATUS_REFUSED, CODED_REGION_NEEDS_UPGRADE(members[i].name));
-        }
-    }
-    return status;
-}
-
 static struct status choose_region(struct call *call, struct addition *addition)
 {
     struct registration_view registration;
@@ -181,9 +165,6 @@ static struct status choose_region(struct call *call, struct addition *addition)
     }
     if (!failed(status)) {
         status = region_parse(wanted, &region);
-    }
-    if (!failed(status) && region == REGION_APJC) {
-        status = check_members_know_apjc(call);
     }
     if (!failed(status)) {
         addition->next.region = slice_of(region_name(region));

@@ -579,9 +579,6 @@ static struct status take_held(struct call *call, const void *result)
 
 struct status handle_release_ask(struct call *call, const struct rpc_release_ask *in)
 {
-    if (!store_takes(call->daemon->store, COMMAND_RELEASE_ASK)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     struct buffer text = {0};
     buffer_print(&text, "mid:%llu to:", (unsigned long long)in->mid);
     search_value_quote(&text, in->recipient);

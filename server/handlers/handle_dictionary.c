@@ -58,7 +58,7 @@ static struct status ask_for_change(struct call *call, enum remedy_kind kind)
         remedy_of_listing(&call->arena, kind, observable->type, observable->value);
     remedy.term_id = remedy_term_id(&call->arena, &state->term);
     remedy.appliances = state->gateways;
-    const struct status status = action_set_expiry(call, in->expires_ms, &remedy);
+    const struct status status = action_set_expiry(in->expires_ms, &remedy);
     return failed(status) ? call_fail_unchanged(call, status)
                           : action_request_remedy(call, &remedy);
 }

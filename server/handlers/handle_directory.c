@@ -174,12 +174,6 @@ static struct status judge_place(const struct directory_place *place, struct sli
 
 struct status handle_directory_enable(struct call *call, const struct rpc_directory_enable *in)
 {
-    uint64_t level = 0; /* An older member could not even decode the help desk's group. */
-    if (!store_takes(call->daemon->store, COMMAND_DIRECTORY_ENABLE) ||
-        (in->settings.helpdesk.size > 0 &&
-         (failed(store_level(call->daemon->store, &level)) || level < ROLE_HELPDESK_LEVEL))) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct directory_place place = place_of(in);
     const struct directory_question question = {.trial = &place,
                                                 .trial_password = in->password,

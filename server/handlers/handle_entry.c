@@ -261,10 +261,6 @@ struct status handle_entry_add(struct call *call, const struct rpc_entry_add *in
     }
     errand->generation = view.generation;
     status = entry_form_check(&errand->params, &view);
-    if (!failed(status) && entry_is_manager(&errand->access) &&
-        !visits_have_level(call->daemon, ENTRY_MANAGER_LEVEL)) {
-        status = fail_as(STATUS_REFUSED, CODED_MANAGEMENT_NEEDS_UPGRADE());
-    }
     if (failed(status)) {
         return call_fail_unchanged(call, status);
     }
@@ -407,9 +403,6 @@ struct status handle_entry_accept(struct call *call, const struct rpc_entry_acce
     if (entry->look.sight == SIGHT_NONE || (is_unregistered && entry_is_proven(&view, entry))) {
         return call_fail_unchanged(
             call, fail_as(STATUS_REFUSED, CODED_NOTHING_TO_ACCEPT(sight_name(entry->look.sight))));
-    }
-    if (is_unregistered && !visits_have_level(call->daemon, ENTRY_OVERRULE_LEVEL)) {
-        return call_refuse(call, REFUSAL_LEVEL);
     }
     struct command command = {
         .type = COMMAND_ENTRY_ACCEPT,

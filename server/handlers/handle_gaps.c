@@ -113,9 +113,6 @@ static struct codec_list spans_of_mids(struct call *call, struct codec_list list
 
 struct status handle_gaps_report(struct call *call, const struct rpc_gap_report *in)
 {
-    if (!store_takes(call->daemon->store, COMMAND_GAPS_NOTE)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct rpc_log_gap *gaps = in->gaps.items;
     struct log_span *spans = arena_alloc(&call->arena, in->gaps.count + 1, sizeof *spans);
     for (size_t i = 0; i < in->gaps.count; i++) {

@@ -305,9 +305,6 @@ struct status handle_records_undo(struct call *call, const struct rpc_undo *in)
     if (!is_selection(in)) {
         return fail_as(STATUS_INVALID, CODED_UNDO_UNSELECTED());
     }
-    if (!store_takes(store, COMMAND_RECORDS_UNDO)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     if (store_is_paused(store)) {
         return fail_as(STATUS_REFUSED, CODED_UNDO_PAUSED());
     }

@@ -193,9 +193,6 @@ struct status handle_m365_prepare(struct call *call, const struct rpc_m365_prepa
         .run = make_key, .done = store_key, .release = release_key};
     struct tenant_view tenant;
     struct tenant_prepare prepare = {0};
-    if (!store_takes(call->daemon->store, COMMAND_TENANT_PREPARE)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     struct status status = store_tenant(call->daemon->store, &call->arena, &tenant);
     if (failed(status)) {
         return status;

@@ -238,9 +238,6 @@ static struct status begin_trial(struct call *call, const struct rpc_mailbox_ena
     /* Like a question to the archive, the trial waits for another server, and must not hold up searches. */
     static const struct read_kind kind = {
         .run = try_mailbox, .done = finish_trial, .release = release_trial, .asks_archive = true};
-    if (!store_takes(call->daemon->store, COMMAND_MAILBOX_ENABLE)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct mailbox_place place = place_of(in, &call->arena);
     const struct status status = check_place(&place, in->password);
     if (failed(status)) {

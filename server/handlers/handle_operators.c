@@ -51,16 +51,6 @@ static struct status check_added(const struct rpc_operator_add *params, uint64_t
     return OK;
 }
 
-static bool cluster_knows_role(struct call *call, uint64_t role)
-{
-    uint64_t level = 0;
-    if (role != ROLE_FEED && role != ROLE_HELPDESK) {
-        return true;
-    }
-    return !failed(store_level(call->daemon->store, &level)) &&
-           level >= (role == ROLE_FEED ? ROLE_FEED_LEVEL : ROLE_HELPDESK_LEVEL);
-}
-
 /*
  * Whoever has the name has a certificate that is refused as soon as the new one is there. With the same role
  * that is how a certificate is renewed; with another it is more likely a second person of that name, and
@@ -149,9 +139,6 @@ struct status handle_operator_add(struct call *call, const struct rpc_operator_a
     uint64_t role = ROLE_NONE;
     struct rpc_operator_added *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = check_added(in, &role);
-    if (!failed(status) && !cluster_knows_role(call, role)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     if (!failed(status)) {
         status = check_replaced(call, in, role, &added->replaced);
     }
@@ -233,9 +220,6 @@ struct status handle_operator_role(struct call *call, const struct rpc_operator_
         (!failed(store_operator(call->daemon->store, &call->arena, in->name, &user)) &&
          user.role == ROLE_FEED)) {
         return fail_as(STATUS_INVALID, CODED_FEED_ROLE_FIXED());
-    }
-    if (!store_takes(call->daemon->store, COMMAND_OPERATOR_ROLE)) {
-        return call_refuse(call, REFUSAL_LEVEL);
     }
     struct command command = {
         .type = COMMAND_OPERATOR_ROLE,

@@ -75,12 +75,6 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
         !slice_begins(in->sign_out, "https://")) {
         return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());
     }
-    uint64_t level = 0;
-    if (failed(store_level(call->daemon->store, &level)) ||
-        (in->sign_out.size > 0 && level < STORE_WEB_REVIEW_LEVEL) ||
-        (in->allow_delete && level < STORE_PROXY_DELETE_LEVEL)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     struct rpc_proxy *answer = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_proxy){.enabled = true, .groups = *in};
     const struct status status = store_proxy(call->daemon->store, &call->arena, &row);

@@ -170,10 +170,8 @@ static struct status propose(void *context, struct command *command)
     }
     const struct ingest *ingest = call->state;
     const struct rpc_submit *in = call->in;
-    if (store_takes(call->daemon->store, COMMAND_RECORDS_UNDO)) {
-        command->body.records_put.run = in->run;
-        command->body.records_put.is_import = in->is_import;
-    }
+    command->body.records_put.run = in->run;
+    command->body.records_put.is_import = in->is_import;
     arrivals_announce(call->daemon, ingest->request.feed, ingest->request.records);
     call->not_applied = on_not_applied;
     call->overtaken = on_overtaken;
@@ -356,8 +354,7 @@ static struct status start_ingest(struct call *call)
         .ops = &ops,
         .context = call,
     };
-    submission->may_skip = (in->skips_too_old || in->records.count == 1) &&
-                           store_takes(daemon->store, COMMAND_RECORDS_REFUSE);
+    submission->may_skip = in->skips_too_old || in->records.count == 1;
     status = ingest_records(call, &request);
     if (!failed(submission->refusal)) {
         return status;

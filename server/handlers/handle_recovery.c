@@ -204,7 +204,7 @@ static uint64_t noted_index(struct call *call, const struct rpc_frame *frame)
         failed(codec_decode(&rpc_noted_codec, CODEC_NAMES, frame->result, &call->arena, &noted))) {
         return 0;
     }
-    return noted.index != 0 ? noted.index : 1; /* A leader of 0.1.0 names none. */
+    return noted.index;
 }
 
 static bool cannot_be_noted(const struct daemon *daemon, uint64_t error)

@@ -44,10 +44,6 @@ static struct status reply_case(struct call *call, struct slice name)
 struct status handle_remedy_progress(struct call *call, const struct rpc_remedy_query *in)
 {
     uint64_t batch = 0;
-    const struct status status = batch_check_level(call);
-    if (failed(status)) {
-        return status;
-    }
     if (in->batch.size == 0) {
         return reply_case(call, in->casebook);
     }

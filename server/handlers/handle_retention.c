@@ -236,7 +236,7 @@ static struct status on_set(struct call *call)
 static struct status propose_next(struct call *call)
 {
     struct retention_job *job = call->state;
-    while (job->rules.can_delete && job->next_class < RETENTION_CLASS_COUNT) {
+    while (job->rules.can_plan && job->next_class < RETENTION_CLASS_COUNT) {
         const struct deletion_plan *plan = find_caused_plan(job, job->next_class++);
         if (plan != NULL) {
             struct command command = {.type = COMMAND_DELETION_CONFIRM,
@@ -348,7 +348,6 @@ static struct status on_planned_to_confirm(struct retention_job *job)
     if (confirm->record_count == 0 && !corrects_period) {
         return call_fail_unchanged(call, fail_as(STATUS_NOT_FOUND, CODED_PLAN_OUTDATED()));
     }
-    deleter_await_confirmation(call->daemon->deleter);
     return call_propose(
         call,
         &(struct command){.type = COMMAND_DELETION_CONFIRM, .body.deletion_confirm = *confirm},

@@ -498,9 +498,6 @@ struct status add_web_operator(struct call *call, const struct rpc_operator_add 
     if (failed(status)) {
         return status;
     }
-    if (!store_takes(call->daemon->store, COMMAND_OPERATOR_PASSWORD)) {
-        return call_refuse(call, REFUSAL_LEVEL); /* Before one is there who could not sign in. */
-    }
     *added = (struct web_operator){.name = params->name, .role = role};
     call->state = added;
     return password_hash(&call->daemon->sessions->passwords, call, params->web, (struct slice){0},

@@ -99,11 +99,9 @@ static struct status run(struct read_job *read)
 static struct status on_done(struct read_job *read)
 {
     struct triage_job *job = (struct triage_job *)read;
-    uint64_t level = 0;
     rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
     /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
-    if (read->awaits_link_keys || failed(store_level(read->call->daemon->store, &level)) ||
-        level < RECORD_LINKS_LEVEL) {
+    if (read->awaits_link_keys) {
         job->view.freshness.reindexing = true;
     }
     const struct status status = contained_view(read->call, job->casebook, &job->view.contained);

@@ -170,9 +170,6 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
     static const struct read_kind kind = {.run = find_notes, .done = on_notes};
     struct watch_add watch;
     struct watch_skipped skipped = {0};
-    if (!store_takes(call->daemon->store, COMMAND_WATCH_ADD)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct status status = read_watch(call, in, &watch, &skipped);
     if (failed(status)) {
         return status;
@@ -215,9 +212,6 @@ struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
     (void)in;
     struct rpc_watch rows[RPC_WATCHES_MAX];
     struct codec_list watches;
-    if (!store_takes(call->daemon->store, COMMAND_WATCH_ADD)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (failed(status)) {
         return status;
@@ -244,9 +238,6 @@ struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
 struct status handle_watch_remove(struct call *call, const struct rpc_name *in)
 {
     struct codec_list watches;
-    if (!store_takes(call->daemon->store, COMMAND_WATCH_ADD)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
     struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (!failed(status) && !has_watch(watches, in->name)) {
         status = fail_as(STATUS_NOT_FOUND, CODED_WATCH_UNKNOWN());

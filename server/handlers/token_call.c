@@ -111,8 +111,7 @@ struct status token_call_admit(struct call *call, unsigned *uses)
         return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_PAUSED());
     }
     call->caller.role = (enum rpc_role)token.role;
-    if (now_ms > token.used_at_ms + USE_EVERY_MS && *uses < USES_MAX &&
-        store_takes(store, COMMAND_API_TOKEN_USE)) {
+    if (now_ms > token.used_at_ms + USE_EVERY_MS && *uses < USES_MAX) {
         report_use(call, token.name, uses);
     }
     return OK;

@@ -1,7 +1,7 @@
 /*
  * What feeds have reported to go wrong on their side: files and lines that they leave unread, hosts without a
  * serial number, syslog that has to wait. Lost syslog is here only if it is no gap in the state (store/gaps.h): the feed
- * is older than 0.7.0, or the cluster is below level 7.
+ * is older than 0.7.0.
  *
  * Only the leader has this, in memory. A feed repeats its report every few seconds while the trouble
  * lasts, so a new leader learns it long before a notice would say that it is resolved.

@@ -358,9 +358,7 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
         view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list, CODE_PROBLEM_OUTBOX_FULL,
             VALUES(.count = view->pending, .limit = view->outbox_max,
-                   .advice = store_takes(daemon->store, COMMAND_OUTBOX_LIMIT)
-                                 ? CODE_PHRASE_REMOVE_OUTBOX_MAX
-                                 : CODE_PHRASE_UPGRADE_FOR_OUTBOX));
+                   .advice = CODE_PHRASE_REMOVE_OUTBOX_MAX));
         severe(list);
     } else if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list, CODE_PROBLEM_OUTBOX_FILLS,

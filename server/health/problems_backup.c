@@ -148,10 +148,6 @@ void problems_backup(struct daemon *daemon, struct problem_list *list,
         .copied_to = backup.copied_to,
     };
     look_at_key(list, &cluster, &backup, view->backup.key);
-    if (store_takes(store, COMMAND_SNAPSHOT_SAVED)) {
-        look_at_snapshot(daemon, list, view);
-    }
-    if (store_takes(store, COMMAND_SNAPSHOT_COPIED)) {
-        look_at_copy(daemon, list, view);
-    }
+    look_at_snapshot(daemon, list, view);
+    look_at_copy(daemon, list, view);
 }

@@ -21,7 +21,7 @@ static void add_about(struct problem_list *list, const struct appliance_entry *e
 }
 
 static void look_at_sight(struct problem_list *list, const struct appliance_entry *entry,
-                          const struct registration_view *registration, bool can_name)
+                          const struct registration_view *registration)
 {
     const uint64_t sight = entry->look.sight;
     const bool has_one = registration->state == REGISTRATION_REGISTERED;
@@ -33,9 +33,7 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
         add_about(list, entry, "second_registration", CODE_PROBLEM_SECOND_REGISTRATION, NULL);
         severe(list);
     } else if (sight == SIGHT_REGISTERED && !is_ours) {
-        add_about(list, entry, "unrecorded_registration",
-                  can_name ? CODE_PROBLEM_UNRECORDED_REGISTRATION
-                           : CODE_PROBLEM_UNRECORDED_UNTIL_UPGRADE,
+        add_about(list, entry, "unrecorded_registration", CODE_PROBLEM_UNRECORDED_REGISTRATION,
                   NULL);
     } else if (sight == SIGHT_NONE) {
         add_about(list, entry, "appliance_unchecked", CODE_PROBLEM_UNWATCHED, NULL);
@@ -49,10 +47,10 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
 }
 
 static void look_at_urgent(struct problem_list *list, const struct appliance_entry *entry,
-                           const struct registration_view *registration, bool can_name)
+                           const struct registration_view *registration)
 {
     if (sight_is_clear(entry->look.sight)) {
-        look_at_sight(list, entry, registration, can_name);
+        look_at_sight(list, entry, registration);
     }
     if (entry->joined_while_registered) {
         add_about(list, entry, "joined_registered", CODE_PROBLEM_JOINED_REGISTERED, NULL);
@@ -61,10 +59,10 @@ static void look_at_urgent(struct problem_list *list, const struct appliance_ent
 }
 
 static void look_at_warnings(struct problem_list *list, const struct appliance_entry *entry,
-                             const struct registration_view *registration, bool can_name)
+                             const struct registration_view *registration)
 {
     if (entry_has_ssh(entry) && !sight_is_clear(entry->look.sight)) {
-        look_at_sight(list, entry, registration, can_name);
+        look_at_sight(list, entry, registration);
     }
     if (entry->reply.error.size > 0) {
         add_about(list, entry, "appliance_rest", CODE_PROBLEM_REST_FAILS,
@@ -107,16 +105,15 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
         registrants_is_misplaced(&appliances, &registration)) {
         registration.state = REGISTRATION_ENABLED;
     }
-    const bool can_name = registrants_can_be_named(daemon->store);
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
-        look_at_urgent(list, &all[i], &registration, can_name);
+        look_at_urgent(list, &all[i], &registration);
     }
     const size_t count_max = list->count + NAMED_MAX;
     size_t unnamed_count = 0;
     for (size_t i = 0; i < view.entries.count; i++) {
         const size_t count = list->count;
-        look_at_warnings(list, &all[i], &registration, can_name);
+        look_at_warnings(list, &all[i], &registration);
         if (count >= count_max && list->count > count) {
             list->count = count;
             unnamed_count++;

@@ -97,8 +97,7 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
     return is_elsewhere;
 }
 
-static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
-                              const struct rpc_registration *view)
+static void look_at_appliance(struct problem_list *list, const struct rpc_registration *view)
 {
     if (slice_is(view->verified, "gone")) {
         topic_of(list, "registration_gone", view->appliance);
@@ -106,10 +105,7 @@ static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
         severe(list);
     } else if (view->misplaced) {
         topic(list, "registration_misplaced");
-        add(list,
-            registrants_can_be_named(daemon->store) ? CODE_PROBLEM_REGISTRATION_MISPLACED
-                                                    : CODE_PROBLEM_MISPLACED_UNTIL_UPGRADE,
-            VALUES(.node = view->machine));
+        add(list, CODE_PROBLEM_REGISTRATION_MISPLACED, VALUES(.node = view->machine));
     }
 }
 
@@ -157,7 +153,7 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
         return;
     }
     look_at_machine(daemon, list, view);
-    look_at_appliance(daemon, list, view);
+    look_at_appliance(list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);
     /* In both cases the calls fail for the reason that was just given. */
     if (!is_elsewhere && !(view->lost && registration_method(view->through)->uses_connector)) {

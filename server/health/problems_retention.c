@@ -59,8 +59,7 @@ static const char *stuck_remedy(struct daemon *daemon, struct arena *arena)
     if (store_is_paused(daemon->store)) {
         return CODE_PHRASE_AWAITS_RESUME;
     }
-    if (!store_takes(daemon->store, COMMAND_RECORDS_DELETE) ||
-        store_records_outdated(daemon->store)) {
+    if (store_records_outdated(daemon->store)) {
         return CODE_PHRASE_AWAITS_UPGRADE;
     }
     if (!failed(store_archive(daemon->store, arena, &archive))) {

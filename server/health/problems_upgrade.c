@@ -6,7 +6,7 @@
 #include "problem_list.h"
 
 #include "base/text.h"
-#include "store/command.h"
+#include "node/level_gate.h"
 
 /* What its program knows. A member that holds the level announces less. */
 static uint64_t known_level(const struct rpc_member *member)
@@ -36,8 +36,7 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
     }
 }
 
-static void look_at_hold(struct problem_list *list, const struct rpc_cluster_status *view,
-                         bool is_paused)
+static void look_at_hold(struct problem_list *list, const struct rpc_cluster_status *view)
 {
     const struct rpc_member *members = view->members.items;
     const struct rpc_member *first = NULL;
@@ -53,18 +52,23 @@ static void look_at_hold(struct problem_list *list, const struct rpc_cluster_sta
         return;
     }
     topic(list, "level-held");
-    const bool is_stuck = is_paused && view->level < command_level(COMMAND_CLUSTER_RESUME);
-    add(list, is_stuck ? CODE_PROBLEM_LEVEL_HELD_RESTORED : CODE_PROBLEM_LEVEL_HELD,
+    add(list, CODE_PROBLEM_LEVEL_HELD,
         VALUES(.number = view->level, .node = first->name,
-               .part = count > 1 ? CODE_PHRASE_AND_OTHERS : NULL,
-               .more = view->level >= command_level(COMMAND_RECORDS_DELETE)
-                           ? NULL
-                           : CODE_PHRASE_NOTHING_DELETED));
+               .part = count > 1 ? CODE_PHRASE_AND_OTHERS : NULL));
 }
 
 void problems_upgrade(struct daemon *daemon, struct problem_list *list,
                       const struct rpc_cluster_status *view)
 {
-    look_at_versions(list, view);
-    look_at_hold(list, view, daemon->store != NULL && store_is_paused(daemon->store));
+    if (!level_gate_is_closed(daemon)) {
+        look_at_versions(list, view);
+        look_at_hold(list, view);
+        return;
+    }
+    const struct slice awaited = level_gate_awaited(daemon, list->arena);
+    if (awaited.size > 0) {
+        topic(list, "upgrade-waits");
+        add(list, CODE_PROBLEM_UPGRADE_WAITS, VALUES(.node = awaited));
+        severe(list);
+    }
 }

@@ -169,7 +169,6 @@ void mover_init(struct mover *mover, struct chore_runner *runner)
 {
     static const struct chore_row row = {.name = "move mail",
                                          .needs_leader = true,
-                                         .needs_command = COMMAND_MOVES_SETTLE,
                                          .needs_resume = true,
                                          .retry_ms = RETRY_MS,
                                          .begin = begin,

@@ -244,8 +244,6 @@ static struct status begin_check(struct collector *collector, struct daemon *dae
     if (failed(status)) {
         return status;
     }
-    check->site.has_level_7 = store_takes(daemon->store, COMMAND_ALERT_ACCEPT);
-    check->site.has_level_8 = store_takes(daemon->store, COMMAND_ALERTS_CLOSE);
     check->site.login = view.place.user;
     return collector_prepare_link(daemon, &view.place, &collector->link);
 }

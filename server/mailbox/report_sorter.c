@@ -212,7 +212,7 @@ static void take_figures(struct report_sorter *sorter, const struct rpc_triage *
     struct report_facts *facts = &sorter->take.facts;
     facts->delivered = people_of(triage, AFFECTED_RECEIVED);
     facts->clicked = clicked;
-    facts->visitors = sorter->site->has_level_8 ? people_of(triage, AFFECTED_CLICKED) - clicked : 0;
+    facts->visitors = people_of(triage, AFFECTED_CLICKED) - clicked;
     facts->is_partial = !triage->complete;
 }
 
@@ -495,8 +495,7 @@ static struct status enter_campaign(struct report_sorter *sorter, struct codec_l
     struct later later = {*email, *email};
     struct rpc_triage triage;
     struct kept kept;
-    if (sorter->site->has_level_7 &&
-        !report_email_was_sent_to(report, email, sorter->take.reporter)) {
+    if (!report_email_was_sent_to(report, email, sorter->take.reporter)) {
         sorter->take.is_unconfirmed = true;
         later.trusted = report_email_strip(report, email);
     }

@@ -81,10 +81,6 @@ struct sorter_site {
     /* NULL once `own` is learnt. */
     struct domain_listing *listing;
     struct rpc_own_domains own;
-    /* Below that level, every report counts as a recipient's. */
-    bool has_level_7;
-    /* Below that level, visitors are not stored, and so must not look like growth. */
-    bool has_level_8;
     struct sorter_report taken;
 };
 

@@ -662,13 +662,6 @@ static void cancel_yield(struct file_verdicts *worker)
     }
 }
 
-static bool may_work(const struct file_verdicts *worker, struct store *store, uint64_t now_ms)
-{
-    uint64_t level = 0;
-    return now_ms >= worker->table.retry_at_ms && !failed(store_level(store, &level)) &&
-           level >= MESSAGE_RECORD_LEVEL;
-}
-
 static void enqueue_recounts(struct file_table *table, uint64_t now_ms)
 {
     table->recount_at_ms = now_ms + RECOUNT_MS;
@@ -704,7 +697,7 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
         worker->term = term;
         worker->may_withdraw = may_withdraw;
     }
-    if (term == 0 || !may_work(worker, store, now_ms)) {
+    if (term == 0 || now_ms < table->retry_at_ms) {
         return;
     }
     if (now_ms >= table->reload_at_ms && !table->late.is_running) {
@@ -745,13 +738,12 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker)
            !is_due(&table->scans) && table->queued_count == 0 && table->swept == NULL;
 }
 
-bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
-                            uint64_t now_ms)
+bool file_verdicts_can_step(const struct file_verdicts *worker, uint64_t now_ms)
 {
     if (worker->state != WORKER_IDLE) {
         return worker->state == WORKER_YIELDING;
     }
-    return !file_verdicts_are_idle(worker) && may_work(worker, store, now_ms);
+    return !file_verdicts_are_idle(worker) && now_ms >= worker->table.retry_at_ms;
 }
 
 /* ---- Mail from the archive ---- */

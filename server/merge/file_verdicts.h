@@ -34,8 +34,7 @@
  *
  * Limits. A step reads about 512 KiB and changes at most 256 messages. The table has the newest
  * 10,000 files with 4 verdicts each; mail with an older file waits for the next load of it. A message
- * with 32 verdicts that is known as malware already gets no further one. Nothing is done below
- * level 2.
+ * with 32 verdicts that is known as malware already gets no further one.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -84,8 +83,7 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker);
 
 /* Whether a step of the leader would make progress now. False while a proposal is in flight, and during the rest
  * after a failure. */
-bool file_verdicts_can_step(const struct file_verdicts *worker, struct store *store,
-                            uint64_t now_ms);
+bool file_verdicts_can_step(const struct file_verdicts *worker, uint64_t now_ms);
 
 /* Give a submitted message the verdicts on its files, so that it is a threat from its first revision. The sweep remains
  * for copies without the digest, and for whatever is not loaded yet. */

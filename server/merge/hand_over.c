@@ -118,21 +118,19 @@ static bool continues_held_spam(const struct record_batch *batch, size_t index)
            slice_is(message_find_last_copy(found->merged)->reason, MESSAGE_SPAM_RELEASE);
 }
 
-void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count,
-                    uint64_t level)
+void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count)
 {
     const bool is_stored = new_count == batch->count;
     /* If all of a step's parts were stored, a message with one relation has nobody else to tell. */
     const bool is_own = work->parts.size > 0 && is_stored;
-    work->level = level;
     for (size_t i = 0; i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
         if (merged == NULL || merged->mid == 0 || (is_own && merged->relations.count == 1)) {
             continue;
         }
         note_message(work, merged);
-        if (level >= RECORD_CHAIN_LEVEL && message_chain_may_pass(merged) &&
-            !continues_held_spam(batch, i) && !(is_stored && precedes_its_copies(batch, i))) {
+        if (message_chain_may_pass(merged) && !continues_held_spam(batch, i) &&
+            !(is_stored && precedes_its_copies(batch, i))) {
             const struct lead lead = {.serial = arena_copy(&work->lead_arena, merged->serial),
                                       .mid = merged->mid};
             add_lead(work, lead, LEAD_RELATIONS);
@@ -220,7 +218,7 @@ static void join(struct step *step, const struct message_record *first,
                  const struct message_record *next)
 {
     struct hand_over_parts parts;
-    if (hand_over_parts_make(first, next, step->work->level, step->reader.arena, &parts)) {
+    if (hand_over_parts_make(first, next, step->reader.arena, &parts)) {
         add_part(step, next, &parts.next);
         add_part(step, first, &parts.first);
     }

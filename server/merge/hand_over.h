@@ -16,7 +16,7 @@
  * Most messages have no other half. A filter in memory tells them apart (awaited_filter.h); the rest is looked up in
  * the open transaction, so no step forces a commit.
  *
- * Nothing is joined below RECORD_HAND_OVER_LEVEL, and records from before it only once one of them gets another part.
+ * Records from before RECORD_HAND_OVER_LEVEL are joined only once one of them gets another part.
  *
  * The second message also takes its TLS on arrival and its direction from the first, and the first gateway's address
  * becomes its `relay_ip`.
@@ -32,8 +32,6 @@
 
 /* Zero-initialised has nothing to do. */
 struct hand_over {
-    /* The feature level of the cluster. */
-    uint64_t level;
     /* What is to be looked up, the next of it, and its memory. */
     struct buffer leads;
     size_t next;
@@ -47,8 +45,7 @@ struct hand_over {
 };
 
 /* Note the messages of a batch that was applied, and of which `new_count` records were new. */
-void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count,
-                    uint64_t level);
+void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count);
 
 bool hand_over_is_done(const struct hand_over *work);
 

@@ -270,16 +270,13 @@ static bool make_joining_parts(const struct message_record *first,
 }
 
 bool hand_over_parts_make(const struct message_record *first, const struct message_record *next,
-                          uint64_t level, struct arena *arena, struct hand_over_parts *out)
+                          struct arena *arena, struct hand_over_parts *out)
 {
     *out = (struct hand_over_parts){blank_part(first), blank_part(next)};
     if (first->supplement || next->supplement) {
         return false;
     }
     const bool is_joined = make_joining_parts(first, next, arena, out);
-    if (level < RECORD_CHAIN_LEVEL) {
-        return is_joined;
-    }
     const struct message_relation *route = out->first.relations.items;
     const bool has_chain = route != NULL
                                ? message_chain_inherit(first, next, route, arena, &out->next)

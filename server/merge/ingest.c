@@ -296,7 +296,7 @@ static void continue_round(struct ingest *ingest)
         return;
     }
     if (ingest->needs_comparing && ingest->state != INGEST_PASSING &&
-        ingest->level >= MESSAGE_RECORD_LEVEL && ingest->repeat_count < REPEATS_MAX) {
+        ingest->repeat_count < REPEATS_MAX) {
         ingest->repeat_count++;
         ingest->next = ingest->first;
     }
@@ -315,9 +315,7 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
     } else if (ingest->state == INGEST_RAISING) {
         count_raised(ingest);
     }
-    if (ingest->level >= RECORD_HAND_OVER_LEVEL) {
-        hand_over_note(&ingest->hand_over, &ingest->batch, new_count, ingest->level);
-    }
+    hand_over_note(&ingest->hand_over, &ingest->batch, new_count);
     ingest->needs_comparing =
         ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);
     ingest->round_applied += ingest->batch.count;

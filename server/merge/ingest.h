@@ -89,7 +89,6 @@
  *   5. The leader proposes B alone. When A+B+C has been refused, too, it proposes B+C.
  *   An *addition* is a part that the node has made for a message that it has read: a raised part,
  *   and all that "What else adds parts?" lists. If its message is gone, an addition is left out.
- *   Below PRECONDITION_LEVEL commands have no sources, so A+B is stored.
  *   A service's records of an undone message are left out, too (store/imports.h), so only an import
  *   gets to step 5. Once an import has stored the message again, they are merged with it as usual.
  *
@@ -107,7 +106,6 @@
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
  *   - A submission that is overtaken more than 32 times fails with STATUS_BUSY.
  *   - A supplement is never raised, nor is a record whose revision is not a time.
- *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -10,7 +10,7 @@
  * What befalls the recipients who stay with an earlier MID is not in the chain. The gateways are in the relations
  * (protocol/record_route.h).
  *
- * The leader does this from RECORD_CHAIN_LEVEL on, so it works with the feeds of every release. A copy usually comes
+ * The leader does this, so it works with the feeds of every release. A copy usually comes
  * after its original, and gets its chain before it is stored (record_lookup.c). Otherwise, and at the next gateway, the
  * chain follows as one more part (hand_over.h).
  *

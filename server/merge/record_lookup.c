@@ -662,8 +662,6 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
         return status;
     }
-    if (lookup->level >= RECORD_CHAIN_LEVEL) {
-        merge_chain(lookup, index);
-    }
+    merge_chain(lookup, index);
     return OK;
 }

@@ -69,8 +69,6 @@ struct record_batch {
 /* For the records of one batch. */
 struct record_lookup {
     struct revision_reader reader;
-    /* The feature level of the cluster. The caller sets it after record_lookup_init(). */
-    uint64_t level;
     const struct record_batch *batch;
     /* The oldest batch in flight that is not in the table yet. */
     const struct record_batch *in_flight;

@@ -24,9 +24,7 @@
 #define USUAL_SIZE 1024U
 
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
-_Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&
-                   RECORD_RELEASED_KEYS_MAX < STORE_SPELLED_KEYS_MAX,
-               "there is room for STORE_KEY_LATE");
+_Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX, "there is room for STORE_KEY_LATE");
 _Static_assert(RECORD_BODY_SIZE_MAX + ROSTER_SIZE_MAX <= STORE_RECORD_SIZE_MAX,
                "a roster has room");
 
@@ -89,15 +87,13 @@ static struct status write_body(const struct record_puts_options *options,
     message_record_reduce(&body, options->level);
     const size_t size_max = number_min(RECORD_BODY_SIZE_MAX + body.roster.size + body.removals.size,
                                        STORE_RECORD_SIZE_MAX);
-    if (options->level >= MESSAGE_RECORD_LEVEL) {
-        struct status status = codec_encode(&message_record_codec, CODEC_SHORT, &body, bodies);
-        if (bodies->size - start <= size_max - CODEC_SHORT_GAIN_MAX) {
-            return status;
-        }
-        /* The limit is on the size without references. */
-        bodies->size = start;
+    struct status status = codec_encode(&message_record_codec, CODEC_SHORT, &body, bodies);
+    if (bodies->size - start <= size_max - CODEC_SHORT_GAIN_MAX) {
+        return status;
     }
-    struct status status = codec_encode(&message_record_codec, CODEC_TAGS, &body, bodies);
+    /* The limit is on the size without references. */
+    bodies->size = start;
+    status = codec_encode(&message_record_codec, CODEC_TAGS, &body, bodies);
     if (!failed(status) && bodies->size - start > size_max) {
         return fail_as(STATUS_INVALID, CODED_RECORD_SIZE_EXCEEDED(size_max));
     }
@@ -140,11 +136,7 @@ static struct status make_put(struct maker *maker, const struct message_record *
     /* The buffer may still move; place_bodies() sets `data` again at the end. */
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
-    if (options->level >= STORE_LEVEL_PACKED_KEYS) {
-        return pack_keys(maker, merged, is_late, out);
-    }
-    index_record(merged, options->level, is_late, options->arena, &out->keys);
-    return OK;
+    return pack_keys(maker, merged, is_late, out);
 }
 
 static void drop_draft(struct record_put *drafts, size_t index)
@@ -212,12 +204,6 @@ static struct status look_up(const struct record_puts_options *options,
     return record_lookup(lookup, index);
 }
 
-/* The leader decides this, whatever was submitted. */
-static void set_any_zone(struct message_record *record, uint64_t level)
-{
-    record->any_zone = record->supplement && level >= MESSAGE_ROUTE_LEVEL;
-}
-
 /* A record with a beginning is of the undone message only if it has the same, so the MID may be used again, and the
  * log may be read in another zone. Lines without a beginning can follow after a long time in a quarantine. */
 static struct status find_undone(const struct maker *maker, const struct message_record *record,
@@ -247,7 +233,8 @@ static struct status make_merged_put(struct maker *maker, size_t index,
 {
     const struct record_puts_options *options = maker->options;
     struct record_lookup *lookup = &maker->lookup;
-    set_any_zone(record, options->level);
+    /* The leader decides this, whatever was submitted. */
+    record->any_zone = record->supplement;
     const bool is_merged = options->looks_up_all || record_needs_lookup(record);
     const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
     struct status status = is_merged || may_shift ? look_up(options, lookup, index, record) : OK;
@@ -273,15 +260,6 @@ static struct status make_merged_put(struct maker *maker, size_t index,
     return status;
 }
 
-static struct status check_record(const struct message_record *record, uint64_t level)
-{
-    struct status status = message_record_check(record);
-    if (!failed(status) && level < record_form_of(record)->level) {
-        return fail_as(STATUS_BUSY, CODED_RECORD_KIND_NEEDS_UPGRADE());
-    }
-    return status;
-}
-
 /* Fill `puts` from `records`, which are those of the batch; `*count` gets how many records the command takes. */
 static struct status make_puts(struct maker *maker, const struct record_batch *batch,
                                struct message_record *records, struct record_put *puts,
@@ -290,12 +268,11 @@ static struct status make_puts(struct maker *maker, const struct record_batch *b
     const struct record_puts_options *options = maker->options;
     size_t size = 0;
     record_lookup_init(&maker->lookup, options->store, options->arena, batch, options->in_flight);
-    maker->lookup.level = options->level;
     *count = batch->count;
     for (size_t i = 0; i < batch->count; i++) {
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
         struct status status =
-            has_draft(options, i) ? OK : check_record(&batch->records[i], options->level);
+            has_draft(options, i) ? OK : message_record_check(&batch->records[i]);
         if (!failed(status) && i < *count) {
             status = make_merged_put(maker, i, &records[i], &puts[i]);
             size += size_of(&puts[i]);
@@ -390,11 +367,11 @@ void record_drafts_make(struct record_drafts *drafts, struct codec_list records)
     drafts->puts = arena_alloc(&drafts->arena, records.count, sizeof *drafts->puts);
     for (size_t i = 0; i < records.count; i++) {
         struct message_record *record = (struct message_record *)records.items + i;
-        if (failed(check_record(record, drafts->level)) || !is_worth_drafting(record)) {
+        if (failed(message_record_check(record)) || !is_worth_drafting(record)) {
             continue;
         }
         const size_t size_before = drafts->bodies.size;
-        set_any_zone(record, drafts->level);
+        record->any_zone = record->supplement;
         if (failed(make_put(&maker, record, &(struct lookup_result){.merged = record},
                             &drafts->puts[i]))) {
             drafts->bodies.size = size_before;

@@ -59,7 +59,7 @@ struct record_puts_options {
 
 /* From a list of struct message_record make one of struct record_put. `*batch` gets the records that
  * this covers, at least the first, for the look-ups of later commands. STATUS_INVALID says which
- * record is not valid, and why; STATUS_BUSY: the cluster's level is too low; STATUS_NO_MEMORY. */
+ * record is not valid, and why; STATUS_NO_MEMORY. */
 MUST_USE struct status record_puts_make(const struct record_puts_options *options,
                                         const struct codec_list *records,
                                         struct record_batch *batch, struct codec_list *out);

@@ -55,8 +55,7 @@ static void on_prepare(uv_prepare_t *prepare)
     struct verdict_wait *wait = prepare->data;
     const struct daemon *daemon = wait->daemon;
     const uint64_t now_ms = clock_monotonic_ms();
-    if (is_over(wait, now_ms) ||
-        file_verdicts_can_step(daemon->file_verdicts, daemon->store, now_ms)) {
+    if (is_over(wait, now_ms) || file_verdicts_can_step(daemon->file_verdicts, now_ms)) {
         (void)uv_idle_start(&wait->idle, on_idle);
     } else {
         (void)uv_timer_start(&wait->timer, on_timer, wait->end_at_ms - now_ms, 0);

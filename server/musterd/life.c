@@ -37,6 +37,7 @@
 #include "https/write_gate.h"
 #include "m365/graph.h"
 #include "node/call.h"
+#include "node/level_gate.h"
 #include "process.h"
 #include "repair/snapshotter.h"
 #include "rpc/dispatch.h"
@@ -84,6 +85,8 @@ static void on_check(uv_check_t *check)
     }
     daemon->applied = false;
     key_step(&life->key, clock_monotonic_ms());
+    /* The applied entry may have opened the gate. */
+    cloud_on_leader(daemon->cloud, daemon_leads(daemon) && !level_gate_is_closed(daemon));
     cloud_on_applied(daemon->cloud);
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);

@@ -46,7 +46,13 @@ struct ask;
 struct probe;
 
 /* What a daemon does at present. A row of workers.c names the modes in which its worker runs. */
-enum worker_mode { WORKER_RUNNING = 1, WORKER_SUSPENDED = 2, WORKER_STOPPING = 4 };
+enum worker_mode {
+    WORKER_RUNNING = 1,
+    WORKER_SUSPENDED = 2,
+    WORKER_STOPPING = 4,
+    /* Running, while the gate is closed (node/level_gate.h). */
+    WORKER_GATED = 8,
+};
 
 struct life {
     struct daemon daemon; /* First: see life_of(). */

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "merge/discarded_messages.h"
 #include "merge/scanned_threats.h"
+#include "node/level_gate.h"
 #include "store/command.h"
 
 /* ---- What the workers ask ---- */
@@ -145,7 +146,7 @@ static void follow_leadership(struct life *life, const struct consensus_event *b
         led = false;
     }
     if (leads) {
-        cloud_on_leader(daemon->cloud, true);
+        cloud_on_leader(daemon->cloud, !level_gate_is_closed(daemon));
         if (!led) {
             life_initialise(life);
         }

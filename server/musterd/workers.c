@@ -25,6 +25,7 @@
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
 #include "health/checkup.h"
+#include "node/level_gate.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
 #include "repair/recoverer.h"
@@ -181,8 +182,9 @@ static void free_readers(struct daemon *daemon)
 
 /* ---- The table ---- */
 
-#define RUNNING WORKER_RUNNING
-#define ALWAYS (WORKER_RUNNING | WORKER_SUSPENDED | WORKER_STOPPING)
+#define WORKING WORKER_RUNNING
+#define RUNNING (WORKER_RUNNING | WORKER_GATED)
+#define ALWAYS (RUNNING | WORKER_SUSPENDED | WORKER_STOPPING)
 
 static const struct worker {
     unsigned modes;
@@ -195,22 +197,22 @@ static const struct worker {
     {RUNNING, membership_start, step_member, membership_stop, NULL},
     {RUNNING, NULL, step_chores, stop_chores, free_chores},
     /* A response action is carried out in a visit, so the actions stop before the visits. */
-    {RUNNING, NULL, step_outside, remedies_stop, NULL},
-    {RUNNING, NULL, NULL, visits_stop, NULL},
-    {RUNNING, start_service, step_service, NULL, free_service},
+    {WORKING, NULL, step_outside, remedies_stop, NULL},
+    {WORKING, NULL, NULL, visits_stop, NULL},
+    {WORKING, start_service, step_service, NULL, free_service},
     {RUNNING, doubt_start, doubt_step, doubt_stop, NULL},
     {RUNNING, announcer_start, NULL, announcer_stop, NULL},
     {RUNNING, neighbours_start, NULL, neighbours_stop, NULL},
     {RUNNING, NULL, life_disk_step, NULL, NULL},
     {RUNNING, joiner_start, NULL, joiner_stop, NULL},
     {RUNNING, leaver_start, leaver_step, leaver_stop, NULL},
-    {RUNNING, saved_start, saved_step, saved_stop, saved_free},
+    {WORKING, saved_start, saved_step, saved_stop, saved_free},
     {RUNNING, recoverer_start, NULL, recoverer_stop, NULL},
     {RUNNING, snapshotter_start, snapshotter_step, snapshotter_stop, snapshotter_free},
     {RUNNING, restorer_start, restorer_step, restorer_stop, restorer_free},
     {RUNNING | WORKER_SUSPENDED, rebuild_start, rebuild_step, rebuild_stop, NULL},
     {WORKER_SUSPENDED, resetter_start, NULL, resetter_stop, NULL},
-    {RUNNING, comparer_start, comparer_step, comparer_stop, NULL},
+    {WORKING, comparer_start, comparer_step, comparer_stop, NULL},
     /* Last, so that damage which any step has met suspends the node in the same tick. */
     {RUNNING, NULL, step_readers, stop_readers, free_readers},
 };
@@ -234,7 +236,7 @@ void workers_start(struct life *life, enum worker_mode mode)
 static enum worker_mode mode_of(const struct daemon *daemon)
 {
     if (daemon->phase == DAEMON_RUNNING) {
-        return WORKER_RUNNING;
+        return level_gate_is_closed(daemon) ? WORKER_GATED : WORKER_RUNNING;
     }
     return daemon->phase == DAEMON_SUSPENDED ? WORKER_SUSPENDED : WORKER_STOPPING;
 }

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/state_machine.h"
 #include "daemon.h"
+#include "level_gate.h"
 #include "store/command.h"
 
 /* A chore is IDLE during its steps on the loop. */
@@ -149,15 +150,14 @@ void chore_step(struct chore *chore, uint64_t now_ms)
     const struct chore_row *row = chore->row;
     struct daemon *daemon = chore->daemon;
     if (!chore_is_idle(chore) || daemon->phase != DAEMON_RUNNING ||
-        (row->needs_resume && store_is_paused(daemon->store))) {
+        (row->needs_resume && store_is_paused(daemon->store)) ||
+        (!row->passes_gate && level_gate_is_closed(daemon))) {
         return;
     }
     if (row->refresh != NULL) {
         row->refresh(chore, now_ms);
     }
-    if (row->begin == NULL || !has_role(chore) || now_ms < chore->next_at_ms ||
-        (row->needs_command != 0 &&
-         !store_takes(daemon->store, (enum command_type)row->needs_command))) {
+    if (row->begin == NULL || !has_role(chore) || now_ms < chore->next_at_ms) {
         return;
     }
     if (row->interval_ms != 0) {

@@ -51,8 +51,8 @@ struct chore_row {
     /* For the log. */
     const char *name;
     bool needs_leader;
-    /* Unless 0, no turn begins until the cluster's level allows this command, an enum command_type. */
-    unsigned needs_command;
+    /* It is stepped while the gate is closed, too (level_gate.h). */
+    bool passes_gate;
     /* It is not stepped during the pause after a restore (repair/restore_pause.h). */
     bool needs_resume;
     /* The store is flushed before `work`, because a thread reads only what was flushed. */

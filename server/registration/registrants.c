@@ -89,12 +89,6 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
     return OK;
 }
 
-bool registrants_can_be_named(struct store *store)
-{
-    uint64_t level = 0;
-    return !failed(store_level(store, &level)) && level >= REGISTRATION_APPLIANCE_LEVEL;
-}
-
 /* Servers have been given serial numbers, too. A setting alone is believed until an appliance is seen registered. */
 static bool is_believed(const struct registrants *all, const struct registrant *one)
 {

@@ -35,9 +35,6 @@ MUST_USE struct status registrants_load(struct store *store, struct arena *arena
 
 const struct registrant *registrants_find(const struct registrants *all, struct slice serial);
 
-/* Does the cluster's level allow recording an appliance other than the node's own? */
-bool registrants_can_be_named(struct store *store);
-
 /* Was this registration recorded for a node that seems to be no appliance? */
 bool registrants_is_misplaced(const struct registrants *all,
                               const struct registration_view *registration);

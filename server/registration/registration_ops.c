@@ -30,7 +30,7 @@ static void on_surveyed(struct call *call)
 
 /* ---- Appliances, which register themselves ---- */
 
-/* Without `chosen`, or a level that can store it, the caller's node is recorded. That stays open to correction. */
+/* Without `chosen`, the caller's node is recorded. That stays open to correction. */
 static struct status propose_record(struct call *call, const struct registrant *chosen,
                                     uint64_t epoch, bool corrects)
 {
@@ -39,11 +39,7 @@ static struct status propose_record(struct call *call, const struct registrant *
     struct registration_record record = {
         .node_id = request->machine.node_id, .serial = request->machine.serial, .epoch = epoch};
     const bool is_own = chosen != NULL && slice_equal(chosen->serial, record.serial);
-    if (!registrants_can_be_named(call->daemon->store)) {
-        if (is_named && (!is_own || corrects)) {
-            return call_refuse(call, REFUSAL_LEVEL);
-        }
-    } else if (chosen != NULL && (is_named || !is_own || !chosen->is_presumed)) {
+    if (chosen != NULL && (is_named || !is_own || !chosen->is_presumed)) {
         record = (struct registration_record){
             .name = chosen->name, .serial = chosen->serial, .epoch = epoch, .corrects = corrects};
     }
@@ -67,9 +63,7 @@ static struct status record_appliance(struct call *call)
         return status;
     }
     const bool corrects = registrants_is_misplaced(&all, &present);
-    if (typed.size > 0 || registrants_can_be_named(call->daemon->store)) {
-        status = registrants_choose(&all, typed, request->machine.serial, &chosen);
-    }
+    status = registrants_choose(&all, typed, request->machine.serial, &chosen);
     if (failed(status)) {
         const bool is_second = present.state == REGISTRATION_REGISTERED && !corrects;
         return is_second ? call_refuse(call, REFUSAL_REGISTRATION_EXISTS) : status;

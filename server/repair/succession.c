@@ -114,7 +114,7 @@ static struct status read_log(struct heir *heir)
 
 /* ---- The first entry ---- */
 
-#define FIRST_COMMANDS_MAX 3
+#define FIRST_COMMANDS_MAX 4
 
 static struct status fill_member(const struct heir *heir, struct arena *arena, struct member *out)
 {
@@ -196,14 +196,21 @@ static struct status apply_recovery(struct heir *heir, const struct member *memb
     };
     struct command commands[FIRST_COMMANDS_MAX] = {command};
     size_t count = 1;
-    if (order->recovery_key.id[0] != '\0' && store_takes(heir->store, COMMAND_RECOVERY_KEY_ADD)) {
+    uint64_t level = 0;
+    /* This node is the only member now, so it need not wait at the gate (node/level_gate.h). */
+    if (!failed(store_level(heir->store, &level)) && level < STORE_LEVEL_MIN) {
+        commands[count++] = (struct command){.type = COMMAND_LEVEL_RAISE,
+                                             .stamp = command.stamp,
+                                             .body.level_raise.level = member->level};
+    }
+    if (order->recovery_key.id[0] != '\0') {
         commands[count++] = (struct command){
             .type = COMMAND_RECOVERY_KEY_ADD,
             .stamp = command.stamp,
             .body.recovery_key_add = lasting_key_command(&order->recovery_key),
         };
     }
-    if (heir->taken_at_ms != 0 && store_takes(heir->store, COMMAND_SNAPSHOT_SAVED)) {
+    if (heir->taken_at_ms != 0) {
         commands[count++] = note_snapshot(heir, command.stamp);
     }
     return apply_first(heir, commands, count);

@@ -2,7 +2,7 @@
  * The note for a flow, or a search by `class:clean`, while the index still calls stopped mail clean.
  *
  * Up to 0.7.0, mail that a filter dropped or held had the key `clean`. It gets its own class when the cluster indexes
- * its records again at RECORD_STOPPED_LEVEL, and an upgrade can be held before that for days.
+ * its records again at RECORD_STOPPED_LEVEL.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -211,9 +211,7 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
         maker->sequence = export.last_sequence;
         maker->remake_at_ms = 0;
     }
-    /* An earlier release, to which the cluster can still return, would never remove the files. */
-    maker->may_save =
-        store_takes(store, COMMAND_RECORDS_DELETE) && disk_watch_state(&daemon->disk) == DISK_OK;
+    maker->may_save = disk_watch_state(&daemon->disk) == DISK_OK;
     const bool has_less_room =
         measure_records(maker, store) && export.last_sequence > NEW_RECORDS_MAX;
     return maker->summarises || has_deleted || has_less_room;

@@ -373,12 +373,6 @@ static void describe_listing(struct remedy_job *job, const struct action_view *a
         term_twin(&job->term, &job->twin);
     }
     job->term.observable = (struct record_observable){0};
-    if (job->kind->adds_term && !visits_have_level(job->daemon, TERM_LITERAL_LEVEL)) {
-        memcpy(job->term.text, job->term.previous, sizeof job->term.text);
-    }
-    if (job->kind->adds_term && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
-        memcpy(job->term.text, job->term.older, sizeof job->term.text);
-    }
     arena_release(&arena);
 }
 

@@ -43,11 +43,6 @@
 /* Our choice: the gateway's own limit is not published. */
 #define TERM_SIZE_MAX 2048
 
-/* Below this level a leader may know only the older form, and could not unlist the present one. */
-#define TERM_FORM_LEVEL 4
-/* Below this one, it may know the previous form at best. */
-#define TERM_LITERAL_LEVEL 5
-
 struct term_dictionary {
     const char *name;
     /* How a filter's condition that uses it begins: in lower case, without spaces. One or two. */

@@ -23,9 +23,6 @@
 /* The node's log gets a line about deleting at most so often, unless the reason or the class changes. */
 #define LOG_EVERY_MS 60000U
 
-/* A confirmation that fails does not wake the deleter. */
-#define CONFIRMATION_MS_MAX 10000U
-
 /* More than can arrive between two rounds. */
 #define FAR_COUNT 1000000U
 #define FAR_SIZE ((uint64_t)1 << 30U)
@@ -273,7 +270,7 @@ static bool find_upkeep(struct daemon *daemon, const struct deletion_rules *rule
     } else {
         return false;
     }
-    return store_takes(daemon->store, out->type);
+    return true;
 }
 
 static void note_limits(struct deleter *deleter, const struct deletion_rules *rules)
@@ -284,7 +281,7 @@ static void note_limits(struct deleter *deleter, const struct deletion_rules *ru
                                   rules->space.amount + FAR_SIZE < rules->space.in_force;
     if (rules->space.amount <= rules->space.in_force) {
         deleter->obstacle = OBSTACLE_NONE;
-    } else if (!rules->can_delete || rules->is_paused) {
+    } else if (!rules->can_plan || rules->is_paused) {
         deleter->obstacle = OBSTACLE_RULES;
     }
 }
@@ -349,14 +346,14 @@ static struct status begin_round(struct chore *chore, uint64_t now_ms)
     struct command upkeep;
     *round = (struct deletion_round){.store = daemon->store, .began_ms = now_ms};
     const struct status status = read_rules(deleter, daemon->store, &daemon->config);
-    if (failed(status) || now_ms < deleter->awaits_until_ms) {
+    if (failed(status)) {
         return status;
     }
     if (chore_is_idle(&deleter->proving.chore) && find_upkeep(daemon, &round->rules, &upkeep)) {
         (void)chore_propose(chore, &upkeep);
         return OK;
     }
-    if (!round->rules.can_delete) {
+    if (!round->rules.can_plan) {
         deleter->plans = (struct deletion_plans){0};
         return OK;
     }
@@ -410,17 +407,8 @@ void deleter_hurry(struct deleter *deleter)
     }
 }
 
-void deleter_await_confirmation(struct deleter *deleter)
-{
-    uint64_t level = 0;
-    if (failed(store_level(deleter->chore.daemon->store, &level)) || level < PRECONDITION_LEVEL) {
-        deleter->awaits_until_ms = clock_monotonic_ms() + CONFIRMATION_MS_MAX;
-    }
-}
-
 void deleter_wake(struct deleter *deleter)
 {
-    deleter->awaits_until_ms = 0;
     deleter->chore.next_at_ms = 0;
     deleter->survey_at_ms = 0;
 }

@@ -114,8 +114,6 @@ struct deleter {
 
     /* Monotonic. */
     uint64_t survey_at_ms;
-    /* Monotonic: see deleter_await_confirmation(). */
-    uint64_t awaits_until_ms;
 };
 
 void deleter_init(struct deleter *deleter, const struct chore *compression,
@@ -136,10 +134,5 @@ void deleter_hurry(struct deleter *deleter);
 
 /* A setting or a confirmation has changed the plans. */
 void deleter_wake(struct deleter *deleter);
-
-/* Begin no round until deleter_wake(), or for some seconds. Limits that a round reads while a confirmation is on its way
- * through the log would be applied after it, and undo it. From PRECONDITION_LEVEL on, such a limits_set is overtaken,
- * and this does nothing. */
-void deleter_await_confirmation(struct deleter *deleter);
 
 #endif

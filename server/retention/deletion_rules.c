@@ -159,7 +159,6 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
             .future_from_ms =
                 now_ms - now_ms % RETENTION_HOUR_MS + RETENTION_HOUR_MS + RETENTION_DAY_MS,
             .can_plan = view->is_counted,
-            .can_delete = view->is_counted && store_takes(store, COMMAND_RECORDS_DELETE),
             .is_paused = store_is_paused(store),
             .records = {.amount = export.retained, .configured = retention_records_max(config)},
             .space = {.amount = size.used, .configured = size.max / 100 * RETENTION_FULL_PERCENT},
@@ -218,8 +217,8 @@ enum retention_outlook retention_outlook(struct store *store, const struct expor
                                view->last_sequence - archive.mark >= view->retained;
     arena_release(&arena);
     store_size(store, &size);
-    if (!records_fill(&size) || !store_takes(store, COMMAND_RECORDS_DELETE) ||
-        store_records_outdated(store) || store_is_paused(store) || is_unarchived) {
+    if (!records_fill(&size) || store_records_outdated(store) || store_is_paused(store) ||
+        is_unarchived) {
         return RETENTION_DELETES_NOTHING;
     }
     const bool is_all_pending = view->pending + view->dead_lettered >= view->retained;

@@ -78,8 +78,6 @@ struct deletion_rules {
     uint64_t future_from_ms;
     /* False while records of an earlier release are being converted. */
     bool can_plan;
-    /* False also below level 4. */
-    bool can_delete;
     /* Since a restore. Plans are made, and none is carried out. */
     bool is_paused;
     struct class_rules classes[RETENTION_CLASS_COUNT];

@@ -139,7 +139,7 @@ static struct status check_future(struct intake *intake, const char *limit)
     const struct deletion_rules *rules = &deleter->round.rules;
     const struct deletion_plan *plan =
         deletion_plans_find(&deleter->plans, DELETION_FUTURE, RETENTION_MAIL);
-    if (plan == NULL && rules->can_delete &&
+    if (plan == NULL && rules->can_plan &&
         rules->classes[RETENTION_MAIL].future.complete_from_ms != 0) {
         return fail_as(STATUS_BUSY, CODED_STORE_COUNTING(limit));
     }
@@ -206,8 +206,7 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     }
     const bool is_full = size.used + size.max / 100 * BELOW_LIMIT_PERCENT > size_max;
     const bool has_too_many = size.record_count + put->records.count > deleter->records_max;
-    intake->is_at_limit =
-        (is_full || has_too_many) && store_takes(intake->store, COMMAND_RECORDS_DELETE);
+    intake->is_at_limit = is_full || has_too_many;
     if (!intake->is_at_limit) {
         return OK;
     }

@@ -9,6 +9,7 @@
  *                                             ├ LEADER, leading ───────────────► handler
  *                                             └ otherwise ─► the leader, as peer.forward
  *
+ * The gate (node/level_gate.h) stands before all these ways.
  * Right before the handler, the params are decoded by the row's codec. A failure that the handler returns is answered here.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -34,6 +35,7 @@
 #include "handlers/session.h"
 #include "mixed.h"
 #include "node/daemon.h"
+#include "node/level_gate.h"
 #include "node/view_text.h"
 #include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
@@ -140,9 +142,17 @@ static void on_deferred(struct call *call)
     resume(call, read_then_run);
 }
 
+static struct status check_gate(const struct call *call)
+{
+    return level_gate_check(call->daemon, (enum rpc_method)(call->row - rpc_methods));
+}
+
 static struct status route(struct call *call)
 {
-    struct status status = mixed_check_call(call);
+    struct status status = check_gate(call);
+    if (!failed(status)) {
+        status = mixed_check_call(call);
+    }
     if (failed(status)) {
         return status;
     }
@@ -203,7 +213,7 @@ static struct status route_suspended(struct call *call)
 {
     char words[SUSPENSION_WORDS_SIZE];
     char all[RPC_ERROR_SIZE_MAX];
-    if (answers_suspended(call)) {
+    if (answers_suspended(call) && !failed(check_gate(call))) {
         return run_handler(call);
     }
     suspension_explain(call->daemon->suspension, clock_monotonic_ms(), words);

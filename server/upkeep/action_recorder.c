@@ -32,13 +32,6 @@ static bool needs_recording(const struct action_view *action)
     return action->state == ACTION_DONE && remedy_is_on_copy(action->remedy);
 }
 
-static bool can_record(const struct daemon *daemon)
-{
-    uint64_t level = 0;
-    return daemon_leads(daemon) && !failed(store_level(daemon->store, &level)) &&
-           level >= RECORD_ANSWERS_LEVEL;
-}
-
 static void end_turn(struct action_recorder *recorder, bool is_stored)
 {
     const uint64_t now_ms = clock_now_ms();
@@ -102,7 +95,7 @@ static struct status choose_moves(struct action_recorder *recorder, uint64_t now
 static struct status begin(struct chore *chore, uint64_t now_ms)
 {
     struct action_recorder *recorder = chore->owner;
-    if (!can_record(chore->daemon)) {
+    if (!daemon_leads(chore->daemon)) {
         return OK;
     }
     if (recorder->term != chore->daemon->event.term) {
@@ -221,7 +214,7 @@ void action_recorder_init(struct action_recorder *recorder, struct chore_runner 
 bool action_recorder_is_due(const struct action_recorder *recorder, uint64_t number)
 {
     const struct daemon *daemon = recorder->chore.daemon;
-    if (recorder->marks[number % STORE_ACTIONS_MAX].number == number || !can_record(daemon)) {
+    if (recorder->marks[number % STORE_ACTIONS_MAX].number == number || !daemon_leads(daemon)) {
         return false;
     }
     struct arena arena = {0};

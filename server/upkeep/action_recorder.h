@@ -9,7 +9,7 @@
  *
  * The recorder has no replicated state. A part that adds nothing is left out, so a new leader simply goes through all
  * actions that are kept. A log may arrive after the action: a missing message is looked for again, less often as the
- * action gets older. Nothing is done below RECORD_ANSWERS_LEVEL.
+ * action gets older.
  *
  * A turn without actions tells messages of the results of moves (move_parts.h). There can be far more of those, so their
  * rows say whether that has been done.

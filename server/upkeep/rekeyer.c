@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "base/number.h"
 #include "merge/message_story.h"
 #include "protocol/record_route.h"
 #include "retention/deletion_rules.h"
@@ -217,7 +218,10 @@ static struct status read_keys(struct reader *reader, const struct outdated_reco
         status = read_message(reader, &record->view, &whole);
     }
     if (!failed(status)) {
-        record_keys_at_level(&whole, reader->level, reader->arena, out);
+        /* A pass that an earlier release began ends with the present keys. The next pass then finds
+         * that these records keep their keys. */
+        record_keys_at_level(&whole, number_max(reader->level, STORE_LEVEL_MIN), reader->arena,
+                             out);
     }
     set->knows_results = !failed(status) && whole.outcomes.count > 0;
     set->is_handed_over = !failed(status) && message_count_relations(&whole, MESSAGE_HANDED_BY) > 0;
@@ -246,12 +250,9 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)record->view.sequence);
     }
-    /* Members of earlier levels take fewer. */
-    const size_t count_max =
-        reader->level > STORE_LEVEL_REKEY ? STORE_RECORD_KEYS_MAX : STORE_SPELLED_KEYS_MAX;
     const size_t count = keys.count + record->keys.count;
     set.items = arena_alloc(reader->arena, count, sizeof *set.items);
-    set.count_max = count < count_max ? count : count_max;
+    set.count_max = number_min(count, STORE_RECORD_KEYS_MAX);
     bool done = true;
     choose_keys(&set, record, &keys, reader->arena);
     if (reader->level > STORE_LEVEL_REKEY && is_unchanged(&set, record)) {

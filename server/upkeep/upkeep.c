@@ -197,22 +197,26 @@ static struct status on_compressed(struct chore *chore, struct status status,
 
 /* ---- The rows ---- */
 
-#define ROW(name_, command, interval_ms_, begin_, on_answer_)                                      \
+#define ROW(name_, interval_ms_, begin_, on_answer_)                                               \
     {                                                                                              \
-        .name = (name_), .needs_leader = true, .needs_command = (command),                         \
-        .interval_ms = (interval_ms_), .retry_ms = REST_MS, .begin = (begin_),                     \
-        .on_answer = (on_answer_)                                                                  \
+        .name = (name_), .needs_leader = true, .interval_ms = (interval_ms_), .retry_ms = REST_MS, \
+        .begin = (begin_), .on_answer = (on_answer_)                                               \
     }
 
 static const struct chore_row rows[UPKEEP_COUNT] = {
-    [UPKEEP_TRIM] = ROW("trim", COMMAND_AUDIT_TRIM, REST_MS, begin_trim, on_applied),
-    [UPKEEP_PURGE] = ROW("purge", COMMAND_INDEX_PURGE, REST_MS, begin_purge, on_applied),
-    [UPKEEP_LEVEL] = ROW("level", COMMAND_LEVEL_RAISE, REST_MS, begin_level, on_applied),
-    [UPKEEP_CONVERT] = ROW("convert", COMMAND_INDEX_CONVERT, REST_MS, begin_convert, on_converted),
-    [UPKEEP_REKEY] = ROW("rekey", COMMAND_INDEX_REKEY, 0, begin_rekey, on_rekeyed),
+    [UPKEEP_TRIM] = ROW("trim", REST_MS, begin_trim, on_applied),
+    [UPKEEP_PURGE] = ROW("purge", REST_MS, begin_purge, on_applied),
+    [UPKEEP_LEVEL] = {.name = "level",
+                      .needs_leader = true,
+                      .passes_gate = true,
+                      .interval_ms = REST_MS,
+                      .retry_ms = REST_MS,
+                      .begin = begin_level,
+                      .on_answer = on_applied},
+    [UPKEEP_CONVERT] = ROW("convert", REST_MS, begin_convert, on_converted),
+    [UPKEEP_REKEY] = ROW("rekey", 0, begin_rekey, on_rekeyed),
     [UPKEEP_COMPRESS] = {.name = "compress",
                          .needs_leader = true,
-                         .needs_command = COMMAND_RECORDS_COMPRESS,
                          .retry_ms = REST_MS,
                          .begin = begin_compress,
                          .work = compress,

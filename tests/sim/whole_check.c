@@ -198,8 +198,7 @@ struct store *whole_furthest(struct world *world)
 
 static bool verdicts_are_applied(const struct site *site)
 {
-    return whole_level(site->node->world) < MESSAGE_RECORD_LEVEL ||
-           (site->file_verdicts_term == site->term && file_verdicts_are_idle(site->file_verdicts));
+    return site->file_verdicts_term == site->term && file_verdicts_are_idle(site->file_verdicts);
 }
 
 /* The cloud has exactly one module of the cluster, and it is as the state says. */

@@ -187,9 +187,8 @@ static void fill_batch(struct feed *feed, unsigned count)
 
 static void fill_backlog(struct world *world, unsigned count)
 {
-    /* A cluster of level 1 cannot compare parts, and loses those of the same second. After healing,
-     * a message only shows that the cluster is alive; nobody waits for its further parts. */
-    bool merges = whole_level(world) >= MESSAGE_RECORD_LEVEL && !world->whole->healed;
+    /* After healing, a message only shows that the cluster is alive; nobody waits for its further parts. */
+    bool merges = !world->whole->healed;
     unsigned percent = merges ? IN_PARTS_PERCENT : 0;
     if (merges && whole_chance(world, VERDICT_PERCENT)) {
         mail_add_verdict(world);

@@ -57,12 +57,11 @@ void whole_run_event(void *payload)
 
 /* ---- The whole ---- */
 
-/* Every fourth cluster has the lowest level at which a relay can be registered. */
+/* Every fourth cluster has the level of release 0.8.0. */
 uint64_t whole_level(const struct world *world)
 {
-    return world->options.cases || world->options.deletes || world->seed % 4 != 0
-               ? STORE_LEVEL
-               : command_level(COMMAND_REGISTRATION_CHOOSE);
+    return world->options.cases || world->options.deletes || world->seed % 4 != 0 ? STORE_LEVEL
+                                                                                  : STORE_LEVEL_MIN;
 }
 
 static void on_changed(struct raft_change *request, int status)

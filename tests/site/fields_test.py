@@ -197,7 +197,7 @@ def test_appliance_names(world: World, node: Node) -> None:
 
 @pytest.mark.older_releases
 def test_upgrade(world: World) -> None:
-    """Searches are right at once. Only what needs the new keys has a note until the records have them."""
+    """Older records get the new keys, and a stored watch keeps its meaning."""
     cloud = Cloud(world)
     current, world.build = world.build, release_build("0.4.0")
     cluster = Cluster(world, 1, cloud)
@@ -207,25 +207,12 @@ def test_upgrade(world: World) -> None:
     feed_sample(world, node)
     finds(node, "tls_in:none", 1, 2, 5)
     node.call("watch.add", {"name": "stars", "search": "subject:*urgent* or TLS:none"})
+    node.stop()
     world.build = current
-
-    def restart(**environment: str) -> None:
-        node.stop()
-        node.binary, node.environment = world.program("musterd"), environment
-        node.start()
-        cluster.leader()
-
-    restart(MUSTER_HOLD_LEVEL="1")
-    with pytest.raises(RpcError, match="level"):
-        node.call("watch.add", {"name": "macros", "search": "*.docm"})
+    node.binary = world.program("musterd")
+    node.start()
+    cluster.leader()
     check_searches(node)
-    for key in "sender", "tls_in", "extension":
-        told = ranking(node, key)
-        check_equal(key, (bool(told.get("exact")), bool(told["freshness"].get("reindexing"))),
-                    (key == "sender", key != "sender"))
-    for text in "*.docm", "from:mia", LINK:
-        check_equal(text, bool(node.call("records.search", query(text))["freshness"].get("reindexing")), text == LINK)
-    restart()
     await_keys(node)
     check_searches(node)
     check_lists(node)

@@ -578,7 +578,7 @@ class Checker:
     def attempt(self, due_s: float) -> View:
         self.site.check_service()
         chance = random.Random(self.model.now)
-        node = CheckedNode(chance.choice(self.site.nodes[:-1] if self.model.is_mixed else self.site.nodes),
+        node = CheckedNode(chance.choice(self.site.nodes),
                            self.is_archive_read)
         # The fingerprint comes first, because a record that is stored after the wait would bring new work.
         before = self.fingerprint()

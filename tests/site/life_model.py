@@ -149,7 +149,6 @@ class Model:
         self.records_max = math.inf
         self.store_size_max = store_size_max
         self.is_cloud_down = self.is_archive_down = False
-        self.is_mixed = False  # A member still runs 0.3.0, and the leader does not.
         self.archived: dict[Item, Stored] = {}  # What only the archive has, as the cluster last had it.
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
         self.counted_at: dict[Item, set[int]] = {}  # A misdated item counts as an arrival of the day of its storing.
@@ -342,8 +341,6 @@ class Model:
             one.is_unarchived &= self.archive is not Outlet.ON
             # Searches do not ask the archive about the future.
             one.may_lack_archive |= self.archive is Outlet.OFF or one.is_called_misdated
-        if self.is_mixed:
-            return
         if self.records_at_most(stored) >= self.records_max:
             self.limits_met.add("records_max")
         if self.size_at_most(stored) >= FULL_SHARE * self.store_size_max:
@@ -486,7 +483,7 @@ class Model:
 
     def overdue(self, left: set[Item], waiting: set[str], days: list[DeletedDay]) -> Iterator[str]:
         """What must go and is still there. `waiting` has the topics of muster's problems."""
-        if not self.are_clocks_right or self.is_mixed:
+        if not self.are_clocks_right:
             return
         is_in_doubt = self.agreed_time(left) < self.now + STEP_S - PAUSE_S
         for kind in KINDS:

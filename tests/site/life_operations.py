@@ -255,34 +255,36 @@ def snapshot(site: Site, chance: random.Random) -> str:
     return f"restored on {site.nodes[0].name}; {read_from(site, saved.log_count)}"
 
 
+ROLLING_LEVEL = 8  # From this level on, a cluster is upgraded one host at a time.
+
+
 def upgrade(site: Site, _chance: random.Random) -> str:
-    """Mail reaches its age while one member is not upgraded yet. If that one runs 0.3.0, the mail must stay."""
+    """Mail reaches its age while one member is not upgraded yet. From before 0.8.0, all hosts stop together."""
     days = (site.model.now - site.imported_from) // DAY + 2
     site.model.set_days("mail", days)
     site.muster("retention", "set", "mail", str(days), "--yes")
     *others, last = site.nodes
-    must_stay = not site.has_gate()
-    knew_all_facts = site.cluster.call("cluster.status")["level"] >= 6
+    level = site.cluster.call("cluster.status")["level"]
     site.nights("nightly")
     if site.has_gate():
         site.back_up("nightly")
     site.world.build = site.current_build
-    for node in others:
-        site.restart([node])
-    if len(others) > 1:
-        site.lead(others[0].name)
-        term = site.cluster.call("cluster.status")["term"]
-        site.model.is_mixed = must_stay
-        site.pass_hours(4 * 24)
-        site.feed_new(site.live_logs())
-        # After an election the old member may have led, and deleted by its own rules.
-        site.model.is_mixed = must_stay and site.cluster.call("cluster.status")["term"] == term
-        site.model.allow()
-        site.check()
-        site.model.is_mixed = False
-        site.model.allow()
-    site.restart([last])
-    if not knew_all_facts:
+    if level < ROLLING_LEVEL:
+        for node in site.nodes:
+            node.stop()
+        for node in site.nodes:
+            site.start(node)
+        site.cluster.leader()
+    else:
+        site.restart(others)
+        if len(others) > 1:
+            site.lead(others[0].name)
+            site.pass_hours(4 * 24)
+            site.feed_new(site.live_logs())
+            site.model.allow()
+            site.check()
+        site.restart([last])
+    if level < 6:
         site.model.may_gain_facts = set(site.model.fed)
     # Until the last member has announced its new level, the cluster already has the level of its members.
     version = last.call("node.version")["version"]

@@ -5,7 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import random
 
-from installation import World, check, wait_for
+from installation import World, check
 from life import LARGE_STORE_MIB
 from life_checks import Checker
 from life_failure import expect_failure
@@ -37,7 +37,7 @@ def old_node_is_refused(site: Site, previous: str) -> None:
 
 
 def test_old_snapshot(world: World) -> None:
-    """A snapshot of 0.3.0, restored with its level held."""
+    """A snapshot of 0.3.0 is restored."""
     previous = release_build("0.3.0")
     site = Site(world, 1, LARGE_STORE_MIB, Equipment.NONE, previous)
     site.form(1)
@@ -51,22 +51,9 @@ def test_old_snapshot(world: World) -> None:
     site.lose_all()
     site.cloud.clear_faults()
     world.build = site.current_build
-    holder = site.new_node()
-    holder.environment["MUSTER_HOLD_LEVEL"] = "1"
-    site.restore(snapshot, holder)
+    site.restore(snapshot, site.new_node())
     old_node_is_refused(site, previous)
-    has_words(holder.muster("cluster", "resume", "--yes", expect=REFUSED), "[level]")
-    has_words(holder.muster("user", "role", "anna", "viewer", expect=REFUSED), "[level]")
-    # What is due is shown under the hold, too, because the older version would delete it.
-    site.pass_hours(3 * 24)
-    has_words(holder.muster("retention", "set", "mail", "1", "--yes"), "older than 1 day")
-    has_words(holder.muster("retention", "confirm", "--yes", expect=REFUSED), "[level]")
-    holder.muster("retention", "set", "mail", "forever")
     rejoin(site, CHANCE, site.new_node())
-    has_words(holder.muster("cluster", "remove", holder.name, "--yes", expect=REFUSED), "no node can go back")
-    del holder.environment["MUSTER_HOLD_LEVEL"]
-    site.restart([holder])
-    wait_for("the level rises", site.has_gate)
     site.wait_level()
     check_turn(site)
     site.resume()

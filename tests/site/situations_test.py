@@ -1459,8 +1459,8 @@ def test_known_from_sdr(one: Gateway) -> None:
 
 
 @pytest.mark.older_releases
-def test_wrappers_and_tags_while_held(world: World) -> None:
-    """At the level of 0.3.0 no record has the keys of a link's target, or of an untagged sender."""
+def test_wrappers_and_tags_after_an_upgrade(world: World) -> None:
+    """0.3.0 gave no record the keys of a link's target, or of an untagged sender."""
     link = "https://login.pay.test/sso"
     cloud = Cloud(world)
     current, world.build = world.build, release_build("0.3.0")
@@ -1480,13 +1480,10 @@ def test_wrappers_and_tags_while_held(world: World) -> None:
         "reputation 0.0 matched Condition: URL Reputation Rule", *leaves(1), *arrives(2, "定例第3回会議", ANN), *leaves(2))))
     subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", "held", log],
                    env=world.environment(), capture_output=True, check=True)
+    node.stop()
     world.build = current
-
-    def restart(**environment: str) -> None:
-        node.stop()
-        node.binary, node.environment = world.program("musterd"), environment
-        node.start()
-        cluster.leader()
+    node.binary = world.program("musterd")
+    node.start()
 
     def ask(text: str) -> tuple[int, set[bool]]:
         """How many are found, and whether the answers say that some may be missing."""
@@ -1512,19 +1509,6 @@ def test_wrappers_and_tags_while_held(world: World) -> None:
             check((sender["why"], sender["earlier_messages"] > 0, told["messages"])
                   == ("familiar" if is_known else "new", is_known, 1), f"the triage of {name}'s mail: {told}")
 
-    restart(MUSTER_HOLD_LEVEL="1")
-    wait_for("a plain search has no note", lambda: ask("subject:Pay") == (1, {False}), 30, PASSING)
-    for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99", "tls_out:none"):
-        check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
-    check([ask("第3回"), ask("会議")] == [(0, {True}), (1, {False})], "only a short Japanese part is missing, with a note")
-    check(ask("from:al@signed.test") == (1, {True}), "a sender's tagged mail is missing, with a note")
-    check(not has_note("recipient") and all(map(has_note, ("sender", "from", "url"))),
-          "only senders and links have a note")
-    check(top("url").get("exact", False), "the links as they were logged are ranked exactly, as by 0.3.0")
-    check_senders()
-    refusal = node.muster("triage", "-", "--contain", "--check", secret=source(20), expect=3)
-    check("hold_level" in refusal, f"the refusal does not name the hold: {refusal}")
-    restart()
     wait_for("the link is found without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
     check(ask("第3回") == (1, {False}), "a short Japanese part is found")
     check(ask("from:al@signed.test") == (2, {False}), "a sender's tagged mail is found")

@@ -263,8 +263,7 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
         return cli_explain_status(
             cli, fail(STATUS_REFUSED,
                       "known links may look new until the upgrade has ended, so nothing was done\n"
-                      "Upgrade all nodes, remove hold_level if set, and wait until older records "
-                      "are indexed."));
+                      "Wait until older records are indexed."));
     }
     if (triage->limited) {
         return cli_explain_status(cli,

@@ -12,9 +12,6 @@
 #include "protocol/schema/alerts.h"
 #include "protocol/triage.h"
 
-/* A leader of this level sorts and filters the list, and closes several alerts in one call. */
-#define RPC_ALERT_QUEUE_LEVEL 7
-
 /* So many of the largest alerts fit into one answer. */
 #define RPC_ALERTS_MAX 50
 #define RPC_CLOSED_ALERTS_MAX 128

@@ -49,10 +49,10 @@ struct slice link_unescape(struct slice part, struct arena *arena);
 /* Links within links that are followed, wrappers aside. */
 #define LINK_CARRIED_MAX 3
 
-/* A list of texts in `arena`: the links inside the record's links that have keys at this feature
- * level. A web request has only the targets of wrappers, because searching for a link, or reporting
+/* A list of texts in `arena`: the links inside the record's links that have keys.
+ * A web request has only the targets of wrappers, because searching for a link, or reporting
  * it to an analytics service, is no visit. */
-void record_link_targets(const struct message_record *record, uint64_t level, struct arena *arena,
+void record_link_targets(const struct message_record *record, struct arena *arena,
                          struct codec_list *out);
 
 #endif

@@ -156,15 +156,12 @@ bool record_key_is_carrier(enum record_key_kind kind, struct slice value);
  * because release 0.1.0 stored it. */
 bool record_key_may_be_missing(enum record_key_kind kind);
 
-/* With the untagged sender, the targets of links, and the address and domain of every recipient. */
+/* Observables, recipients, the sender with and without a tag, MID and Message-ID; the derived keys;
+ * the targets of links, and the address and domain of every recipient. */
 #define RECORD_KEYS_MAX                                                                            \
-    (RECORD_RELEASED_KEYS_MAX + 1 +                                                                \
+    (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + 4 + RECORD_DERIVED_KEYS_MAX +               \
      2 * (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + MESSAGE_OUTCOMES_MAX +                 \
           ROSTER_COUNT_MAX))
-
-/* Below level 4: observables, recipients, sender, MID and Message-ID; and the derived ones. */
-#define RECORD_RELEASED_KEYS_MAX                                                                   \
-    (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + 3 + RECORD_DERIVED_KEYS_MAX)
 
 /*
  * The keys that a record has if it answers a question, such as "word: invoice July", "network:
@@ -299,7 +296,6 @@ struct record_form {
     enum record_kind kind;
     const char *direction;    /* That marks records of this kind; NULL: any other. */
     const char *id_prefix;    /* Before the number of a record that has no MID. */
-    uint64_t level;           /* Of the cluster, from which on it can be stored. */
     const struct codec *view; /* The fields that it uses, under the names that users see. */
 };
 
@@ -318,7 +314,7 @@ void record_add_caption(struct message_record *record, struct arena *arena);
 #define MESSAGE_RECORD_LEVEL 2
 #define MESSAGE_ROUTE_LEVEL 4
 
-/* Take off what members of a cluster of this level cannot read. */
+/* Take off what members of a cluster of this level, which is at least 8, cannot read. */
 void message_record_reduce(struct message_record *record, uint64_t level);
 
 /* A delivery or an end that comes so long after a message has ended is that of another one. It is more
@@ -344,7 +340,7 @@ MUST_USE struct status message_record_check(const struct message_record *record)
 void record_keys(const struct message_record *record, struct arena *arena,
                  struct record_key_list *out);
 
-/* The keys to store in a cluster of this level: those that all its members ask for. */
+/* The keys to store in a cluster of this level, which is at least 8: those that all its members ask for. */
 void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
                           struct record_key_list *out);
 
@@ -357,8 +353,6 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
 /* What a message was: "generated", "threat", "spam", "refused", "graymail", "unclear", "stopped" or "clean", the first
  * that it can be called. Generated mail can also be a threat. */
 const char *record_class(const struct message_record *record);
-/* The same for the keys of a cluster of this level. */
-const char *record_class_at_level(const struct message_record *record, uint64_t level);
 bool record_is_threat(const struct message_record *record);
 
 /* Whether `passed_on` lists this record_verdict_class(). */

@@ -12,8 +12,6 @@
 
 #include "protocol/record.h"
 
-#define RECORD_JUDGEMENT_LEVEL 8
-
 /* The value of the key `verdict` that such a message has, beside "phishing". */
 #define JUDGEMENT_TERM "analyst"
 

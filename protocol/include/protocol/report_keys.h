@@ -13,9 +13,6 @@
 
 #define REPORT_KEY_KIND RECORD_KEY_MAILBOX
 
-/* From this feature level on, records have these keys. */
-#define REPORT_KEYS_LEVEL 7
-
 /* ---- Held and waiting mail ---- */
 
 /* All that `report held` needs of a delivery that is held or waits. */

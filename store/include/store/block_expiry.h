@@ -15,7 +15,6 @@
 #include "store/schema/actions.h"
 #include "store/store.h"
 
-#define STORE_EXPIRIES_LEVEL 5
 #define STORE_EXPIRIES_MAX 20000
 
 /* STATUS_NOT_FOUND from all three: that of a term, the one that is due first, and one whose removal has failed. */

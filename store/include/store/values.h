@@ -69,6 +69,8 @@
 #define STORE_LEVEL 9
 #endif
 #define STORE_LEVEL_MAX 65535
+/* Below this level a cluster only applies its log and raises the level (server/node/level_gate.h). */
+#define STORE_LEVEL_MIN 8
 
 /*
  * From this level on, commands carry `sources`, `is_new` and `audit_seen` for their preconditions, and the digest

@@ -4,19 +4,15 @@ SPDX-License-Identifier: Apache-2.0
 """
 import csv
 import io
-import os
 import time
 
 import pytest
 
-from testenv.cluster import PASSING, STEADY, Cluster, World
+from testenv.cluster import STEADY, Cluster, World
 from testenv.dovecot import PASSWORD, Dovecot, collect, logged, original, report
-from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, lines
-from testenv.releases import release_build
 from testenv.rpc import RpcError
 from testenv.stored import alerts
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import check, check_equal, contains
 
 HOUR_MS = 3_600_000
 
@@ -107,26 +103,3 @@ def test_a_containment_closes_its_alert(world: World) -> None:
     check_equal("a part of the campaign", still_open(), ["it@bank.example", "it@news.example"])
     contain("case", "contain", "sender:it@bank.example")
     check_equal("after a search that finds all of it", still_open(), ["it@news.example"])
-
-
-@pytest.mark.older_releases
-def test_a_leader_of_the_previous_release(world: World) -> None:
-    """That leader knows no order, no sender and no list of alerts to close."""
-    current, world.build = world.build, release_build("0.6.0")
-    cluster = Cluster(world, 3, **STEADY)
-    cluster.form()
-    node = cluster.followers()[0]
-    wait_for("0.6.0 has its level", lambda: node.status()["level"] == 6, 30, PASSING)
-    node.stop()
-    world.build, node.binary = current, os.path.join(current, "server", "musterd")
-    node.start()
-    Feed(node).mail("MX", lines(1, "ann", "MID 1 antivirus positive 'Worm'\n" + DELIVERED), time.time() - 60)
-    wait_for("the node has the alert", lambda: node.call("alert.list", {"stale": True}).get("alerts"))
-    check(cluster.leader() is not node, "0.6.0 leads")
-    check_equal("which lists the node's own copy answers",
-                [node.call("alert.list", query)["freshness"]["stale"]
-                 for query in ({}, {"sort": "time"}, {"reverse": True}, {"sender": "a@b.example"})],
-                [False, True, True, True])
-    with pytest.raises(RpcError, match="does not support this"):
-        node.call("alert.done", {"alerts": [{"number": 1}]})
-    contains(node.muster("alert", "done", "1"), "alert 1 is done")

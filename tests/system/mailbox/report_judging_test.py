@@ -7,12 +7,11 @@ import re
 
 import pytest
 
-from testenv.cluster import PASSING, STEADY, Cluster, World
+from testenv.cluster import STEADY, Cluster, World
 from testenv.dovecot import NEXT_ATTACHED, PASSWORD, USER, Dovecot, collect, logged, original, report
-from testenv.releases import release_build
 from testenv.rpc import RpcError
 from testenv.stored import DAY_S, alerts
-from testenv.wait import Failure, check, check_equal, contains, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 SECRET = "Buy ten cards, and tell nobody in the office."
 
@@ -185,25 +184,3 @@ def test_verdicts_and_the_warning_at_a_release(world: World) -> None:
              lambda: "Known phishing: do not open (alert 1)" in node.muster("alert", "show", "4"))
     with pytest.raises(RpcError, match="cannot be requested"):
         ask(12)
-
-
-@pytest.mark.older_releases
-def test_below_the_level_of_verdicts(world: World) -> None:
-    """Members of 0.7.0 could apply neither a verdict nor a comment. The text needs nothing of them."""
-    current, world.build = world.build, release_build("0.7.0")
-    site = Site(world, logged("pay", 1), logged("news", 2), click(1, "other", "pay"))
-    world.build = current
-    with pytest.raises(Failure, match="needs feature level 8"):
-        site.node.muster("alert", "done", "1", "--verdict", "spam")
-    site.node.stop()
-    site.node.binary, site.node.settings["hold_level"] = world.program("musterd"), 1
-    site.node.start()
-    wait_for("it leads again", lambda: site.node.status(stale=False), ignore=PASSING)
-    site.take(report("u1", original("pay", 1)))
-    found = site.take(report("u2", original("news", 2)))
-    check_equal("comments", [alert["reports"].get("comments") for alert in found.values()], [None, None])
-    contains(site.node.muster("alert", "read", "1"), "| A private sentence.")
-    with pytest.raises(RpcError, match="level"):
-        site.node.call("alert.done", {"number": 1, "verdict": "spam"})
-    contains(site.node.muster("alert", "done", "1", "2"), "alert 1 is done", "alert 2 is done")
-    check_equal("a visitor is no growth", site.take(commented("u1", original("pay", 1), "Again.")), {})

@@ -6,12 +6,11 @@ import re
 
 import pytest
 
-from testenv.cluster import PASSING, STEADY, Cluster, World
+from testenv.cluster import STEADY, Cluster, World
 from testenv.dovecot import NEXT_ATTACHED, PASSWORD, USER, Dovecot, collect, logged, original, report
-from testenv.ledger import check_replicas
 from testenv.releases import release_build
 from testenv.stored import DAY_S, alerts
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import check, check_equal, contains
 
 
 class Site:
@@ -192,25 +191,16 @@ def test_an_email_with_two_attached_ones_counts_once(site: Site) -> None:
 
 
 @pytest.mark.older_releases
-def test_during_and_after_an_upgrade(world: World) -> None:
+def test_after_an_upgrade(world: World) -> None:
     current, world.build = world.build, release_build("0.6.0")
     site = Site(world, 3)
     site.take(report("ann", original("pay", 1)))
     world.build = current
-    first = site.cluster.followers()[0]
-    for node in sorted(site.cluster.nodes, key=lambda one: one is not first):
+    for node in site.cluster.nodes:
         node.stop()
         node.binary = world.program("musterd")
-        node.start()
-        if node is first:
-            wait_for("the new version leads", lambda: site.cluster.leader() is first
-                     or site.cluster.leader().muster("cluster", "transfer", first.name) and None, 60, PASSING)
-            site.take(report("bob", NEXT_ATTACHED.join([original("pay", 2), original("news", 901)])),
-                      f"From: a@b.example\nTo: {USER}\nMessage-ID: <1@b.example>\n\nBuy this.\n")
-            check_equal("at level 6, everybody counts", site.figures("reporters"),
-                        {"About pay": 2, "About news": 1, None: 1})
-            check_replicas(site.cluster)
-    wait_for("level 7", lambda: site.cluster.call("cluster.status")["level"] >= 7, 60, PASSING)
+    site.cluster.start()
+    site.cluster.leader()
     site.take(report("u3", original("pay", 3)), report("eve", original("pay", 4)))
-    check_equal("the old alert", [site.figures(name)["About pay"] for name in ("reporters", "unconfirmed")], [3, 1])
+    check_equal("the old alert", [site.figures(name)["About pay"] for name in ("reporters", "unconfirmed")], [2, 1])
     contains(site.ticked(1), "it@pay.example")

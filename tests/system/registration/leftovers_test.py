@@ -2,11 +2,8 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import pytest
-
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.connector import Connector
-from testenv.releases import release_build
 from testenv.wait import check_equal, contains, wait_for
 
 EXIT_REFUSED, EXIT_WARNING = 3, 7
@@ -78,19 +75,3 @@ def test_a_registration_after_the_snapshot_comes_back_with_any_member(world: Wor
     c.start()
     cluster.join(c, spare)
     check_reported(spare)
-
-
-@pytest.mark.older_releases
-def test_a_cluster_of_the_previous_release_would_lose_it(world: World) -> None:
-    current, world.build = world.build, release_build("0.4.0")
-    cluster = Cluster(world, 1)
-    cluster.form()
-    world.build = current
-    b = Node(world, "b", cluster.cloud)
-    register_alone_and_forget(b)
-    token = cluster.call("cluster.token.create")["token"]
-    for option in ("--check", "--yes"):
-        contains(b.muster("cluster", "join", option, "--token-file", "-", secret=token, expect=EXIT_REFUSED),
-                 "muster registration confirm")
-    b.muster("registration", "confirm", "--yes")
-    cluster.join(b)

@@ -8,7 +8,7 @@ from testenv.appliance import EXITS, Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import record
 from testenv.releases import release_build
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import check_equal, contains, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 
@@ -166,26 +166,6 @@ def test_a_script_that_knows_no_gateway(world: World) -> None:
     check_said(server, "registered", "564D-MX1")
 
 
-@pytest.mark.older_releases
-def test_a_script_at_the_previous_level(world: World) -> None:
-    current, world.build = world.build, release_build("0.4.0")
-    server = start_server(world)
-    world.build = current
-    server.stop()
-    server.binary = world.program("musterd")
-    server.settings["hold_level"] = 1
-    server.start()
-    wait_for("it leads again", lambda: server.status(stale=False), ignore=PASSING)
-    change(server, add_gateway(server, "mx1"), "registered")
-    check_said(server, "enabled", "", "unrecorded_registration:mx1")
-    said = server.muster("status") + server.muster("registration", "status")
-    server.muster("appliance", "login", "accept", "mx1", "--reason", "it is the only one")
-    said += register_unnamed(server) + server.muster("status")
-    check("--appliance" not in said, f"advice that this level refuses: {said}")
-    server.muster("appliance", "login", "remove", "mx1", "--yes")
-    check_said(server, "registered", server.name, "registration_misplaced")
-
-
 def test_a_node_on_a_gateway_without_a_login(world: World) -> None:
     node = start_server(world, "GW-9")
     other = add_gateway(node, "mx1")
@@ -221,7 +201,6 @@ def test_what_the_previous_release_recorded_for_a_server(world: World, serial: s
     register(server)
 
     world.build = current
-    contains(register(server, "mx1", EXIT_REFUSED), "Upgrade")
     server.stop()
     server.binary = world.program("musterd")
     server.start()

@@ -68,21 +68,18 @@ def test_stopped_mail(node: Node, feed: Feed) -> None:
 
 
 @pytest.mark.older_releases
-def test_stopped_mail_during_an_upgrade(world: World) -> None:
-    """Only an answer that takes stopped mail for clean has the note, and only until the records have their new keys."""
+def test_stopped_mail_after_an_upgrade(world: World) -> None:
+    """Once the records have their new keys, no answer takes stopped mail for clean."""
     current, world.build = world.build, release_build("0.7.0")
     cluster = Cluster(world, 1)
     cluster.form()
     node = cluster.nodes[0]
     Feed(node).mail("MX1", lines(1, "ann", DELIVERED) + lines(2, "ann", f"{HELD}\n{RELEASED}")
                     + lines(3, "bob", DROPPED) + lines(4, "eva", HELD))
+    node.stop()
     world.build = current
-
-    def restart(hold_level: int) -> None:
-        node.stop()
-        node.binary, node.settings["hold_level"] = world.program("musterd"), hold_level
-        node.start()
-        cluster.leader()
+    node.binary = world.program("musterd")
+    node.start()
 
     def noted() -> set[str]:
         questions = ("report flow", "report flow to:ann", "report flow to:bob", "report flow to:eva",
@@ -90,11 +87,6 @@ def test_stopped_mail_during_an_upgrade(world: World) -> None:
                      "records search class:clean to:ann", "report top recipient class:clean", "report top recipient")
         return {one for one in questions if "stopped_counts_as_clean" in codes(ask(node, *one.split()))}
 
-    restart(1)
-    check_equal("while the level is held", noted(),
-                {"report flow", "report flow to:bob", "report flow to:eva", "records search class:clean",
-                 "records search not class:clean", "report top recipient class:clean"})
-    restart(0)
     wait_for("stopped mail has its class", lambda: flow(node) == {"clean": 2, "refused": 2, "stopped": 2}, 60, PASSING)
     check_equal("afterwards", noted(), set())
 

@@ -4,14 +4,10 @@ SPDX-License-Identifier: Apache-2.0
 """
 import time
 
-import pytest
-
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
-from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.releases import release_build
-from testenv.rpc import RpcError
-from testenv.wait import check_equal, contains, wait_for
+from testenv.cluster import Node, World
+from testenv.wait import check_equal
 
 DICTIONARIES: dict[str, dict[str, list[str]]] = {"machine": {"muster_senders": [], "muster_urls": []}}
 
@@ -67,42 +63,3 @@ def test_the_cloud_refuses(node: Node, cloud: Cloud) -> None:
     check_equal("the cause of the problem", causes, ["oauth_client_unknown"])
     cloud.add_client("late", "a-password")
     check_equal("the code ends with the error", client().get("error_coded"), None)
-
-
-@pytest.mark.older_releases
-def test_no_code_is_stored_below_level_5(world: World, appliance: Appliance) -> None:
-    """0.4.0 refuses a command or a row that has a field which it does not know."""
-    current, new = world.build, world.program("musterd")
-    world.build = release_build("0.4.0")
-    old = world.program("musterd")
-    cluster = Cluster(world, 1)
-    cluster.form()
-    world.build = current
-    (node,) = cluster.nodes
-
-    def restart(binary: str, hold_level: int) -> None:
-        node.stop()
-        node.binary = binary
-        node.settings["hold_level"] = hold_level
-        node.start()
-        cluster.leader()
-
-    restart(new, 1)
-    appliance.state(dictionaries=DICTIONARIES)
-    appliance.add_rest(node)
-    appliance.state(whole_words=["muster_senders"])
-    check_equal("the code at level 4", block(node).get("error_coded"), None)
-    check_equal("the MID at level 4", release(node, appliance, 41)["mid"], 41)
-    with pytest.raises(RpcError, match="once all members are upgraded"):
-        node.call("remedy.start", {"reason": "why", "items": [{"what": "block", "type": "domain", "value": "a.test"}]})
-    expiring = ("blocklist", "add", "evil.example", "--expires", "1d", "--reason", "why", "--yes")
-    contains(node.muster(*expiring, expect=3), "can expire once")
-    restart(old, 1)
-    contains(node.muster(*expiring, expect=3), "can expire once")
-    contains(node.call("pivot.actions")["actions"][1]["error"], "Match whole words")
-
-    restart(new, 0)
-    wait_for("the level rises", lambda: node.status()["level"] >= 5, 60, PASSING)
-    check_equal("the code", said(block(node)["error_coded"]), ("listing_whole_words", {"dictionary": "muster_senders"}))
-    answer = release(node, appliance, 42)
-    check_equal("the message", (answer["quarantine"], answer["number"], answer["mid"]), ("Policy", 8, 42))

@@ -258,7 +258,7 @@ def test_released_malware_alerts_once_it_is_delivered(world: World, people: int)
 
 
 @pytest.mark.older_releases
-def test_before_and_during_an_upgrade(world: World) -> None:
+def test_after_an_upgrade(world: World) -> None:
     current, world.build = world.build, release_build("0.4.0")
     cluster = Cluster(world, 1)
     cluster.form()
@@ -274,20 +274,10 @@ def test_before_and_during_an_upgrade(world: World) -> None:
     for quarantine, number in ("Policy", "101"), ("spam", "2"), ("Policy", "104"):
         node.muster("quarantine", "delete", quarantine, "mx", number, *ACT)
 
-    def restart(hold_level: int) -> None:
-        node.stop()
-        node.binary = world.program("musterd")
-        node.settings["hold_level"] = hold_level
-        node.start()
-        cluster.leader()
-
+    node.stop()
     world.build = current
-    contain = ("case", "contain", f"sender:{SENDER}", *ACT)
-    contains(node.muster(*contain, expect=3), "once all members are upgraded")
-    restart(1)
-    contains(node.muster(*contain, expect=3), "upgrade")
-    assert (node.call("case.list").get("cases", []), len(gateway.state()["deleted"])) == ([], 3)
-    restart(0)
+    node.binary = world.program("musterd")
+    node.start()
     wait_for("the level rises", lambda: node.status()["level"] == 9, 60, PASSING)
     node.muster("quarantine", "release", "Policy", "mx", "103", *ACT)
     wait_for("the message knows", lambda: found(node, "appliance:MX result:released") == [3], 60, PASSING)

@@ -2,8 +2,6 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import itertools
-import os
 import threading
 import time
 from collections.abc import Callable
@@ -11,11 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from testenv.cluster import Cluster, Node, World
+from testenv.cluster import Node
 from testenv.feed import Feed
-from testenv.ledger import check_replicas
 from testenv.log_lines import DELIVERED, HELD, digest, lines, stamped
-from testenv.releases import release_build
 from testenv.rpc import RpcClient, pack
 from testenv.wait import check_equal, contains, wait_for
 
@@ -75,26 +71,6 @@ def test_an_import_is_undone_beside_feeds(node: Node, feed: Feed, later: Callabl
     found = node.call("records.search", {"key": "query", "value": "from:undone@a.example"})
     check_equal("what the sender finds", found.get("records", []), [])
     check_equal("the audit log", undo_outcomes(node), ["done"] * ROUNDS)
-
-
-@pytest.mark.older_releases
-def test_a_member_of_0_7_0_agrees(world: World) -> None:
-    """The only voter is upgraded. Both members write an overtaken undo into the audit log and the digest."""
-    current, world.build = world.build, release_build("0.7.0")
-    cluster = Cluster(world, 2)
-    cluster.form()
-    node, serials = cluster.leader(), itertools.count()
-    node.stop()
-    world.build, node.binary = current, os.path.join(current, "server", "musterd")
-    node.start()
-    cluster.leader()
-
-    def is_overtaken() -> bool:
-        undo_beside_feeds(node, Feed(node), f"S{next(serials)}", release)
-        return "mark_moved" in undo_outcomes(node)
-
-    wait_for("a feed overtakes an undo", is_overtaken, 120)
-    check_replicas(cluster)
 
 
 def test_a_gap_goes_with_the_last_of_its_imports(node: Node, feed: Feed) -> None:

@@ -82,7 +82,7 @@ static void test_older_clusters_get_no_newer_fact(void **state)
             message_record_reduce(&record, row->level);
             expect(row, &record, true);
             message_record_reduce(&record, row->level - 1);
-            expect(row, &record, row->level == 1);
+            expect(row, &record, false);
         }
     }
     arena_release(&arena);
@@ -119,15 +119,14 @@ static void test_next_gateway_inherits_by_its_column(void **state)
         first.sender_ip = slice_of("198.51.100.1");
         first.relations = (union list_of_message_relation){{&route, 1}};
         if (rule != FACT_INHERIT_CODE && fill(row, &arena, &first)) {
-            assert_true(hand_over_parts_make(&first, &next, RECORD_KEYS_LEVEL_MAX, &arena, &parts));
+            assert_true(hand_over_parts_make(&first, &next, &arena, &parts));
             expect(row, &parts.next, rule != FACT_INHERIT_NO);
         }
     }
     arena_release(&arena);
 }
 
-/* An older cluster cannot store the chain, so the part would be missing, and be made again, for ever. */
-static void test_the_chain_waits_for_its_level(void **state)
+static void test_next_gateway_inherits_the_chain(void **state)
 {
     struct arena arena = {0};
     struct message_relation route = {
@@ -138,9 +137,7 @@ static void test_the_chain_waits_for_its_level(void **state)
     (void)state;
     first.policy = slice_of("Partners");
     first.relations = (union list_of_message_relation){{&route, 1}};
-    CHECK(hand_over_parts_make(&first, &next, RECORD_CHAIN_LEVEL - 1, &arena, &parts));
-    CHECK_U64(parts.next.earlier_policies.count, 0);
-    CHECK(hand_over_parts_make(&first, &next, RECORD_CHAIN_LEVEL, &arena, &parts));
+    CHECK(hand_over_parts_make(&first, &next, &arena, &parts));
     CHECK_U64(parts.next.earlier_policies.count, 1);
     CHECK_SLICE(parts.next.earlier_policies.items[0], first.policy);
     arena_release(&arena);
@@ -167,7 +164,7 @@ int main(void)
         cmocka_unit_test(test_older_clusters_get_no_newer_fact),
         cmocka_unit_test(test_copy_inherits_by_its_column),
         cmocka_unit_test(test_next_gateway_inherits_by_its_column),
-        cmocka_unit_test(test_the_chain_waits_for_its_level),
+        cmocka_unit_test(test_next_gateway_inherits_the_chain),
         cmocka_unit_test(test_each_name_is_a_key),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

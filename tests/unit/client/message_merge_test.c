@@ -213,26 +213,6 @@ static void test_records_of_old(void **state)
     arena_release(&arena);
 }
 
-/* Members of level 1 decode strictly: they are given what they know. */
-static void test_reduced(void **state)
-{
-    (void)state;
-    struct story story;
-    struct buffer bytes = {0};
-    struct message_record record;
-    read_story(&story);
-    message_merge(chapter(&story, 0), chapter(&story, 4), &story.arena, &record);
-    message_record_reduce(&record, MESSAGE_RECORD_LEVEL);
-    CHECK_U64(record.outcomes.count, 2);
-    message_record_reduce(&record, MESSAGE_RECORD_LEVEL - 1);
-    encode(&record, &bytes);
-    struct codec level_1 = message_record_codec;
-    level_1.field_count = 30;
-    CHECK_OK(codec_decode(&level_1, CODEC_TAGS, buffer_slice(&bytes), &story.arena, &record));
-    buffer_release(&bytes);
-    forget_story(&story);
-}
-
 /* ---- What a copy inherits ---- */
 
 /* The original: a line of each kind that is_of_content() names, and some that it does not. */
@@ -429,7 +409,6 @@ int main(void)
         cmocka_unit_test(test_release_told_once),
         cmocka_unit_test(test_numbers_given_anew),
         cmocka_unit_test(test_records_of_old),
-        cmocka_unit_test(test_reduced),
         cmocka_unit_test(test_rejected_message),
         cmocka_unit_test(test_rejected_message_in_two_runs),
         cmocka_unit_test(test_rejected_connection_stays),

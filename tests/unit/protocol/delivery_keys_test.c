@@ -28,10 +28,6 @@ static void check_keys(const struct message_record *record, enum record_key_kind
         }
     }
     assert_string_equal(found, expected);
-    record_keys_at_level(record, MESSAGE_ROUTE_LEVEL - 1, &arena, &keys);
-    for (size_t i = 0; i < keys.count; i++) {
-        CHECK(keys.items[i].kind != kind);
-    }
     arena_release(&arena);
 }
 
@@ -211,12 +207,12 @@ static void test_cut_header(void **state)
     check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
 }
 
-static size_t count_domain_keys(const struct message_record *record, uint64_t level)
+static size_t count_domain_keys(const struct message_record *record)
 {
     struct arena arena = {0};
     struct record_key_list keys;
     size_t count = 0;
-    record_keys_at_level(record, level, &arena, &keys);
+    record_keys(record, &arena, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         count += keys.items[i].kind == RECORD_KEY_DOMAIN;
     }
@@ -234,10 +230,10 @@ static void test_domain_of_dmarc(void **state)
     record.verdicts.items = &verdict;
     record.verdicts.count = 1;
     CHECK(record_answers(&record, RECORD_KEY_DOMAIN, domain.value));
-    CHECK(count_domain_keys(&record, RECORD_DELIVERY_LEVEL - 1) == 0);
+    CHECK(count_domain_keys(&record) == 1);
     record.observables.items = &domain;
     record.observables.count = 1;
-    CHECK(count_domain_keys(&record, RECORD_DELIVERY_LEVEL) == 1);
+    CHECK(count_domain_keys(&record) == 1);
 }
 
 int main(void)

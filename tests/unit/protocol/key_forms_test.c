@@ -250,37 +250,6 @@ static void test_forged_name(void **state)
     CHECK(record_answers(&record, RECORD_KEY_FROM, slice_of("x9@evil.example")));
 }
 
-static bool has_key(const struct record_key_list *keys, enum record_key_kind kind,
-                    const char *value)
-{
-    for (size_t i = 0; i < keys->count; i++) {
-        if (keys->items[i].kind == kind && slice_equal(keys->items[i].value, slice_of(value))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A member of 0.2.0 finds the record by what it asks for, or reads it because of an overflow. */
-static void test_keys_of_level_2(void **state)
-{
-    const struct message_record record = sample();
-    struct arena arena = {0};
-    struct record_key_list keys;
-    (void)state;
-    record_keys_at_level(&record, 2, &arena, &keys);
-    for (size_t i = 0; i < keys.count; i++) {
-        CHECK(keys.items[i].kind <= RECORD_KEY_CATEGORY);
-    }
-    CHECK(has_key(&keys, RECORD_KEY_URL, "https://b\u00FCcher.example:443/a"));
-    CHECK(has_key(&keys, RECORD_KEY_DOMAIN, "b\u00FCcher.example"));
-    CHECK(has_key(&keys, RECORD_KEY_USER, "corp\\user1@ad"));
-    CHECK(has_key(&keys, RECORD_KEY_PARENT_DOMAIN, RECORD_KEY_OVERFLOW));
-    CHECK(has_key(&keys, RECORD_KEY_WORD, RECORD_KEY_OVERFLOW));
-    CHECK(!has_key(&keys, RECORD_KEY_MAILBOX, RECORD_KEY_OVERFLOW));
-    arena_release(&arena);
-}
-
 static size_t count_in(struct slice text, const char *part)
 {
     const char *end = (const char *)text.data + text.size;
@@ -330,7 +299,6 @@ int main(void)
         cmocka_unit_test(test_long_expansion),
         cmocka_unit_test(test_questions),
         cmocka_unit_test(test_forged_name),
-        cmocka_unit_test(test_keys_of_level_2),
         cmocka_unit_test(test_export),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

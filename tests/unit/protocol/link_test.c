@@ -124,12 +124,12 @@ static void test_limits(void **state)
     CHECK(!link_unwrap((struct slice){link, sizeof link}, buffer, &target));
 }
 
-static size_t count_keys(const struct message_record *record, uint64_t level)
+static size_t count_keys(const struct message_record *record)
 {
     struct arena arena = {0};
     struct record_key_list keys;
     size_t count = 0;
-    record_keys_at_level(record, level, &arena, &keys);
+    record_keys(record, &arena, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         count += memmem(keys.items[i].value.data, keys.items[i].value.size, "pay.example", 11) &&
                  !memchr(keys.items[i].value.data, '%', keys.items[i].value.size);
@@ -151,8 +151,7 @@ static void test_keys(void **state)
     CHECK(!record_answers(&record, RECORD_KEY_DOMAIN, slice_of("pay.example")));
     CHECK(!record_answers(&record, RECORD_KEY_URL, slice_of("https://login.pay.example/b")));
     /* The link, its host, and the host again with its parent. */
-    CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL), 4);
-    CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL - 1), 0);
+    CHECK_U64(count_keys(&record), 4);
 }
 
 static void test_carried_links(void **state)
@@ -185,18 +184,17 @@ static void test_carried_links(void **state)
     }
 }
 
-static void test_keys_by_level(void **state)
+static void test_keys_of_targets(void **state)
 {
     static const struct {
         const char *link;
-        size_t released_count;
         size_t request_count;
     } links[] = {
-        {"https://google.com/url?q=https%3A%2F%2Flogin.pay.example%2Fa", 4, 4},
-        {CISCO "https%253A%252F%252Flogin.pay.example%252Fa", 0, 4},
-        {"https://linkprotect.cudasvc.com/url?a=https%3A%2F%2Flogin.pay.example%2Fa", 0, 4},
-        {"https://google.com/amp/s/login.pay.example/%61", 0, 4},
-        {"https://a.test/search?q=https%3A%2F%2Flogin.pay.example%2Fa", 0, 0},
+        {"https://google.com/url?q=https%3A%2F%2Flogin.pay.example%2Fa", 4},
+        {CISCO "https%253A%252F%252Flogin.pay.example%252Fa", 4},
+        {"https://linkprotect.cudasvc.com/url?a=https%3A%2F%2Flogin.pay.example%2Fa", 4},
+        {"https://google.com/amp/s/login.pay.example/%61", 4},
+        {"https://a.test/search?q=https%3A%2F%2Flogin.pay.example%2Fa", 0},
     };
     (void)state;
     for (size_t i = 0; i < sizeof links / sizeof links[0]; i++) {
@@ -206,9 +204,8 @@ static void test_keys_by_level(void **state)
             .icid = 1, .direction = slice_of(RECORD_DIRECTION_WEB), .observables = {{&link, 1}}};
         check_row(links[i].link);
         CHECK(record_answers(&mail, RECORD_KEY_URL, link.value));
-        CHECK_U64(count_keys(&mail, RECORD_ANSWERS_LEVEL), 4);
-        CHECK_U64(count_keys(&mail, RECORD_LINKS_LEVEL), links[i].released_count);
-        CHECK_U64(count_keys(&request, RECORD_ANSWERS_LEVEL), links[i].request_count);
+        CHECK_U64(count_keys(&mail), 4);
+        CHECK_U64(count_keys(&request), links[i].request_count);
     }
 }
 
@@ -220,14 +217,14 @@ static void test_tagged_senders(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
         const struct message_record record = {.mid = 1, .sender = slice_of(senders[i])};
+        const struct message_record untagged = {.mid = 1, .sender = slice_of("ann@pay.example")};
         CHECK(record_answers(&record, RECORD_KEY_SENDER, record.sender));
         CHECK(record_answers(&record, RECORD_KEY_SENDER, slice_of("ann@pay.example")));
         CHECK(record_answers(&record, RECORD_KEY_SENDER, slice_of("ann")));
         CHECK(!record_answers(&record, RECORD_KEY_SENDER, slice_of("prvs=9=ann@pay.example")));
         CHECK(!record_answers(&record, RECORD_KEY_RECIPIENT, slice_of("ann")));
         CHECK(!record_answers(&record, RECORD_KEY_FROM, slice_of("ann@pay.example")));
-        CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL),
-                  count_keys(&record, RECORD_LINKS_LEVEL - 1) + 1);
+        CHECK_U64(count_keys(&record), count_keys(&untagged) + 1);
     }
 }
 
@@ -274,10 +271,12 @@ static void test_visits(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_rows),          cmocka_unit_test(test_limits),
-        cmocka_unit_test(test_keys),          cmocka_unit_test(test_carried_links),
-        cmocka_unit_test(test_keys_by_level), cmocka_unit_test(test_tagged_senders),
-        cmocka_unit_test(test_visits)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows),
+                                       cmocka_unit_test(test_limits),
+                                       cmocka_unit_test(test_keys),
+                                       cmocka_unit_test(test_carried_links),
+                                       cmocka_unit_test(test_keys_of_targets),
+                                       cmocka_unit_test(test_tagged_senders),
+                                       cmocka_unit_test(test_visits)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -79,8 +79,6 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
     roster_fold(&record, (struct slice){0}, &(struct codec_list){outcomes, RECIPIENTS}, &arena);
     CHECK_OK(message_record_check(&record));
     CHECK_OK(codec_encode(&message_record_codec, CODEC_SHORT, &record, &body));
-    record_keys_at_level(&record, MESSAGE_ROUTE_LEVEL - 1, &arena, &keys);
-    CHECK(keys.count <= RECORD_RELEASED_KEYS_MAX);
     record_keys(&record, &arena, &keys);
     CHECK(keys.count <= RECORD_KEYS_MAX);
     for (size_t i = 0; i < keys.count; i++) {
@@ -92,8 +90,6 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
     roster_expand(&record, &arena);
     roster_expand(&record, &arena);
     CHECK_U64(record.outcomes.count, found);
-    message_record_reduce(&record, MESSAGE_ROUTE_LEVEL - 1);
-    CHECK_U64(record.roster.size, 0);
     buffer_release(&body);
     arena_release(&arena);
     return found;

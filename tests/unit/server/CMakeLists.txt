@@ -56,14 +56,15 @@ add_unit_test(server search_notes_test run ci NEEDS store_fixture)
 add_unit_test(server views_test run ci NEEDS store_fixture)
 add_unit_test(server chore_test run ci NEEDS PkgConfig::UV)
 target_link_options(chore_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=store_flush
-                    LINKER:--wrap=store_takes LINKER:--wrap=store_is_paused LINKER:--wrap=clock_monotonic_ms
+                    LINKER:--wrap=level_gate_is_closed LINKER:--wrap=store_is_paused LINKER:--wrap=clock_monotonic_ms
                     LINKER:--wrap=log_write)
 add_unit_test(server upkeep_test run ci NEEDS store_fixture)
 target_link_options(upkeep_test PRIVATE LINKER:--wrap=daemon_propose)
 add_unit_test(server deleter_test run all COST 20 NEEDS store_fixture PkgConfig::UV)
 target_link_options(deleter_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=clock_now_ms)
 add_unit_test(server rekeyer_test run all COST 20 NEEDS store_fixture)
-target_link_options(rekeyer_test PRIVATE LINKER:--wrap=daemon_propose)
+target_link_options(rekeyer_test PRIVATE LINKER:--wrap=daemon_propose
+                    LINKER:--wrap=level_gate_is_closed LINKER:--wrap=record_keys_at_level)
 add_unit_test(server mixed_test run ci NEEDS store_fixture)
 add_unit_test(server membership_decide_test run ci)
 add_unit_test(server membership_sim_test run ci)

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "node/daemon.h"
+#include "node/level_gate.h"
 #include "scratch.h"
 #include "store/command.h"
 
@@ -60,7 +61,7 @@ static void check_letters(const char *expected)
 /* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
 __typeof__(daemon_propose) __wrap_daemon_propose;
 __typeof__(store_flush) __wrap_store_flush;
-__typeof__(store_takes) __wrap_store_takes;
+__typeof__(level_gate_is_closed) __wrap_level_gate_is_closed;
 __typeof__(store_is_paused) __wrap_store_is_paused;
 __typeof__(clock_monotonic_ms) __wrap_clock_monotonic_ms;
 __typeof__(log_write) __wrap_log_write;
@@ -81,10 +82,10 @@ struct status __wrap_store_flush(struct store *store)
     return note('f', scene.flush_code);
 }
 
-bool __wrap_store_takes(struct store *store, enum command_type type)
+bool __wrap_level_gate_is_closed(const struct daemon *daemon)
 {
-    (void)store;
-    return type == COMMAND_ALERTS_RAISE && !scene.lacks_level;
+    (void)daemon;
+    return scene.lacks_level;
 }
 
 bool __wrap_store_is_paused(struct store *store)
@@ -175,7 +176,6 @@ static int set_up(void **state)
         .runner.daemon = &scene.daemon,
         .row = {.name = "test",
                 .needs_leader = true,
-                .needs_command = COMMAND_ALERTS_RAISE,
                 .needs_resume = true,
                 .needs_flush = true,
                 .interval_ms = INTERVAL_MS,
@@ -246,8 +246,8 @@ static void test_no_turn_begins(void **state)
 {
     (void)state;
     scene.lacks_level = true;
-    tick(0, "r");
-    scene.lacks_level = false;
+    tick(0, "");
+    scene.row.passes_gate = true;
     scene.is_paused = true;
     tick(0, "");
     scene.is_paused = false;

@@ -746,24 +746,6 @@ static void test_fallen_limit_shows_overdue_records(void **state)
     end();
 }
 
-/* From PRECONDITION_LEVEL on, the confirmation overtakes such limits instead (precondition_test.c). */
-static void test_limits_wait_for_a_confirmation_under_way(void **state)
-{
-    (void)state;
-    begin_at_level((struct config){0}, PRECONDITION_LEVEL - 1);
-    add_mail(2000, START_MS - 20 * DAY_MS);
-    node.config.records_max = 1000;
-    begin_term();
-    const uint64_t now_ms = clock_monotonic_ms();
-    deleter_await_confirmation(&deleter);
-    chore_step(&deleter.chore, now_ms);
-    CHECK_U64(proposed_count, 0);
-    deleter_wake(&deleter);
-    chore_step(&deleter.chore, now_ms);
-    CHECK_U64(proposed_count, 1);
-    end();
-}
-
 /* The first 100 messages have a second revision, which is dated later than all other mail. */
 static void test_messages_go_whole(void **state)
 {
@@ -1130,7 +1112,6 @@ int main(void)
         cmocka_unit_test(test_overdue_records_go_first),
         cmocka_unit_test(test_only_a_configured_number_is_a_limit),
         cmocka_unit_test(test_fallen_limit_shows_overdue_records),
-        cmocka_unit_test(test_limits_wait_for_a_confirmation_under_way),
         cmocka_unit_test(test_messages_go_whole),
         cmocka_unit_test(test_wrong_clock_at_limit),
         cmocka_unit_test(test_unexported_import_displaces_nothing),

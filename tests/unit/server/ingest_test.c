@@ -274,24 +274,6 @@ static void test_merged_with_batches_in_flight(void **state)
     close_store();
 }
 
-/* The delivery is late only because of a batch in flight, so it keeps its own body. That batch is
- * refused, and submitted again. */
-static void test_late_after_refused_batch(void **state)
-{
-    (void)state;
-    open_at_level(PRECONDITION_LEVEL - 1);
-    struct message_record parts[] = {arrival(1000), bounce_and_end(3000), delivery(2000)};
-    struct submission submissions[2] = {0};
-    submit(&parts[0], 1, "PD", 1);
-    CHECK_OK(start(&submissions[0], &parts[1], 1));
-    CHECK_OK(start(&submissions[1], &parts[2], 1));
-    ingest_on_failed(&submissions[0].ingest, fail(STATUS_REFUSED, "the outbox is full"));
-    run_to_end(&submissions[1]);
-    submit(&parts[1], 1, "PD", 1);
-    check_revisions("1000 ann pending pending, 2000 delivered, 3000 ann delivered bounced");
-    close_store();
-}
-
 /* The first command is applied, but the leader does not learn that. */
 static void test_change_of_leader(void **state)
 {
@@ -450,14 +432,6 @@ static void test_copy_without_news(void **state)
     submit(&copies[0], 1, "PD", 1);
     submit(&copies[1], 1, "PD", 0);
     close_store();
-
-    check_row("it has a field that the cluster cannot store yet");
-    open_at_level(MESSAGE_ROUTE_LEVEL - 1);
-    copies[0] = complete_delivery(5000);
-    copies[0].reply_to = slice_of("ann@example.com");
-    submit(&copies[0], 1, "PD", 1);
-    submit(&copies[0], 1, "PD", 0);
-    close_store();
 }
 
 static void test_accepted(void **state)
@@ -482,15 +456,6 @@ static void test_accepted(void **state)
     submit(three, 3, "PPPD", 3);
     check_revisions(
         "1000 ann pending pending, 1016 ann delivered pending, 1032 ann delivered bounced");
-    close_store();
-}
-
-static void test_nothing_raised_at_level_1(void **state)
-{
-    (void)state;
-    open_at_level(1);
-    struct message_record parts[] = {arrival(1000), delivery(1000)};
-    submit(parts, 2, "PD", 1);
     close_store();
 }
 
@@ -995,7 +960,6 @@ int main(void)
         cmocka_unit_test(test_example),
         cmocka_unit_test(test_same_second_in_flight),
         cmocka_unit_test(test_merged_with_batches_in_flight),
-        cmocka_unit_test(test_late_after_refused_batch),
         cmocka_unit_test(test_change_of_leader),
         cmocka_unit_test(test_result_after_end),
         cmocka_unit_test(test_head_after_whole),
@@ -1005,7 +969,6 @@ int main(void)
         cmocka_unit_test(test_more_facts_win),
         cmocka_unit_test(test_copy_without_news),
         cmocka_unit_test(test_accepted),
-        cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
         cmocka_unit_test(test_comparing_yields),
         cmocka_unit_test(test_raised_part_is_late),

@@ -12,8 +12,6 @@
 #include "store/command.h"
 #include "store_fixture.h"
 
-#define OLD_FIELD_COUNT 30 /* Of messages in release 0.1.0, which knows no level above 1. */
-
 static struct message_outcome outcomes[] = {
     {.recipient = {"bob@corp.test", 13}, .disposition = {"delivered", 9}},
     {.recipient = {"eve@corp.test", 13}, .disposition = {"rejected", 8}},
@@ -52,48 +50,32 @@ static bool is_found_by(const struct record_put *put, enum record_key_kind kind,
     return found;
 }
 
-/* Members of an older release refuse a whole body for one field that they do not know. */
-static void test_levels(void **state)
+static void test_body_and_keys(void **state)
 {
-    static const struct {
-        const char *name;
-        uint64_t level;
-        bool old_can_read;
-    } rows[] = {{"some members are of 0.1.0", 1, true}, {"all know more", 2, false}};
     struct fixture fixture;
+    struct arena arena = {0};
+    struct buffer bodies = {0};
+    struct message_record records[] = {sample(4711), sample(4712)};
+    struct record_batch batch;
+    struct codec_list puts;
+    struct message_record stored;
     (void)state;
     fixture_open(&fixture);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct arena arena = {0};
-        struct buffer bodies = {0};
-        struct codec old = message_record_codec;
-        struct message_record records[] = {sample(4711), sample(4712)};
-        const struct codec_list list = {.items = records, .count = 2};
-        struct record_batch batch;
-        const struct record_puts_options options = {.store = fixture.store,
-                                                    .level = rows[i].level,
-                                                    .arena = &arena,
-                                                    .bodies = &bodies,
-                                                    .size_max = SIZE_MAX};
-        struct codec_list puts;
-        struct message_record stored;
-        old.field_count = OLD_FIELD_COUNT;
-        check_row(rows[i].name);
-        CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
-        CHECK_U64(puts.count, 2);
-        const struct record_put *last = (const struct record_put *)puts.items + 1;
-        CHECK(!failed(codec_decode(&old, CODEC_TAGS, last->body, &arena, &stored)) ==
-              rows[i].old_can_read);
-        CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, last->body, &arena, &stored));
-        CHECK_U64(stored.mid, 4712);
-        CHECK((last->packed_keys.size == 0) == rows[i].old_can_read);
-        /* Whatever the level, it is found by all that it said. */
-        CHECK(is_found_by(last, RECORD_KEY_RECIPIENT, "eve@corp.test"));
-        CHECK(is_found_by(last, RECORD_KEY_DISPOSITION, "rejected"));
-        CHECK(is_found_by(last, RECORD_KEY_WORD, "lee"));
-        arena_release(&arena);
-        buffer_release(&bodies);
-    }
+    const struct record_puts_options options = {.store = fixture.store,
+                                                .level = STORE_LEVEL,
+                                                .arena = &arena,
+                                                .bodies = &bodies,
+                                                .size_max = SIZE_MAX};
+    CHECK_OK(record_puts_make(&options, &(struct codec_list){records, 2}, &batch, &puts));
+    CHECK_U64(puts.count, 2);
+    const struct record_put *last = (const struct record_put *)puts.items + 1;
+    CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, last->body, &arena, &stored));
+    CHECK_U64(stored.mid, 4712);
+    CHECK(is_found_by(last, RECORD_KEY_RECIPIENT, "eve@corp.test"));
+    CHECK(is_found_by(last, RECORD_KEY_DISPOSITION, "rejected"));
+    CHECK(is_found_by(last, RECORD_KEY_WORD, "lee"));
+    arena_release(&arena);
+    buffer_release(&bodies);
     fixture_close(&fixture);
 }
 
@@ -108,7 +90,7 @@ static void test_identities(void **state)
     struct fixture fixture;
     fixture_open(&fixture);
     const struct record_puts_options options = {.store = fixture.store,
-                                                .level = 2,
+                                                .level = STORE_LEVEL,
                                                 .arena = &arena,
                                                 .bodies = &bodies,
                                                 .size_max = SIZE_MAX};
@@ -139,7 +121,7 @@ static void store_first(struct fixture *fixture)
     const struct codec_list list = {.items = &first, .count = 1};
     struct record_batch batch;
     const struct record_puts_options options = {.store = fixture->store,
-                                                .level = 2,
+                                                .level = STORE_LEVEL,
                                                 .arena = &arena,
                                                 .bodies = &bodies,
                                                 .size_max = SIZE_MAX};
@@ -190,7 +172,7 @@ static void test_earlier(void **state)
         const struct codec_list list = {.items = &later, .count = 1};
         struct record_batch batch;
         const struct record_puts_options options = {.store = fixture.store,
-                                                    .level = 2,
+                                                    .level = STORE_LEVEL,
                                                     .size_max = SIZE_MAX,
                                                     .arena = &arena,
                                                     .bodies = &bodies};
@@ -224,7 +206,7 @@ static void test_batch_gone(void **state)
         struct buffer bodies = {0};
         struct codec_list puts;
         const struct record_puts_options options = {.store = fixture.store,
-                                                    .level = 2,
+                                                    .level = STORE_LEVEL,
                                                     .size_max = SIZE_MAX,
                                                     .arena = &fixture.arena,
                                                     .bodies = &bodies,
@@ -248,7 +230,7 @@ static void test_batch_gone(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_levels),
+        cmocka_unit_test(test_body_and_keys),
         cmocka_unit_test(test_identities),
         cmocka_unit_test(test_earlier),
         cmocka_unit_test(test_batch_gone),

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "node/daemon.h"
+#include "node/level_gate.h"
 #include "reports/search_count.h"
 #include "reports/search_select.h"
 #include "search/message_finder.h"
@@ -30,9 +31,49 @@
 
 static struct fixture fixture;
 static unsigned proposed;
+/* The feature level of the release that the leader pretends to be. */
+static uint64_t release_level;
 
 /* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's name. */
 __typeof__(daemon_propose) __wrap_daemon_propose;
+__typeof__(level_gate_is_closed) __wrap_level_gate_is_closed;
+__typeof__(record_keys_at_level) __real_record_keys_at_level, __wrap_record_keys_at_level;
+
+/* The earlier releases had no gate. */
+bool __wrap_level_gate_is_closed(const struct daemon *daemon)
+{
+    (void)daemon;
+    return false;
+}
+
+/* They lacked later kinds and the targets of links. Before level 3 a link stayed as it was logged. */
+void __wrap_record_keys_at_level(const struct message_record *record, uint64_t level,
+                                 struct arena *arena, struct record_key_list *out)
+{
+    __real_record_keys_at_level(record, level, arena, out);
+    if (release_level >= STORE_LEVEL_MIN) {
+        return;
+    }
+    size_t count = 0;
+    for (size_t i = 0; i < out->count; i++) {
+        const struct record_key key = out->items[i];
+        if (key_row_level(key_row_get(key.kind), key.value) <= release_level &&
+            key.kind != RECORD_KEY_URL && key.kind != RECORD_KEY_DOMAIN) {
+            out->items[count++] = key;
+        }
+    }
+    for (size_t i = 0; i < record->observables.count; i++) {
+        const struct record_observable *one = &record->observables.items[i];
+        const enum record_key_kind kind =
+            slice_equal(one->type, slice_of("url")) ? RECORD_KEY_URL : RECORD_KEY_DOMAIN;
+        char *room = arena_alloc(arena, RECORD_KEY_SIZE_MAX + 1, 1);
+        struct slice value = one->value;
+        CHECK(release_level < STORE_LEVEL_REKEY ||
+              record_key_normalise(kind, one->value, room, &value));
+        out->items[count++] = (struct record_key){.kind = kind, .value = value};
+    }
+    out->count = count;
+}
 
 struct status __wrap_daemon_propose(struct daemon *daemon, const struct command *command,
                                     cloud_proposed done, void *argument)
@@ -55,7 +96,7 @@ static void put(const struct message_record *record)
     size_t count = 0;
     char id[RECORD_ID_SIZE];
     CHECK_OK(codec_encode(&message_record_codec, CODEC_TAGS, record, &body));
-    record_keys_at_level(record, 2, &arena, &keys);
+    record_keys_at_level(record, STORE_LEVEL_MIN, &arena, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         if (record->mid > BARE_MESSAGES || keys.items[i].kind <= STORE_KEY_KIND_BARE_MAX) {
             stored[count++] = (struct index_key){keys.items[i].kind, keys.items[i].value};
@@ -240,6 +281,7 @@ static void raise_level(uint64_t level)
     };
     CHECK_U64(fixture_apply(&fixture, commands[0]), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, commands[1]), REFUSAL_NONE);
+    release_level = level;
 }
 
 /* Only the records that get other keys leave their blocks, with their neighbours. */
@@ -267,26 +309,57 @@ static void upgrade_again(void)
     CHECK_U64(count_by_key(&(struct index_key){RECORD_KEY_DISPOSITION, slice_of("pending")}), 0);
 }
 
-static void test_upgrade(void **state)
+static const struct command convert = {.type = COMMAND_INDEX_CONVERT,
+                                       .body.index_convert = {7, STORE_CONVERT_MAX}};
+
+static void open_at_level_2(void)
 {
-    const struct command convert = {.type = COMMAND_INDEX_CONVERT,
-                                    .body.index_convert = {7, STORE_CONVERT_MAX}};
     struct command init = cluster_init_command();
-    struct export_view before;
-    struct export_view after;
-    (void)state;
     fixture_open(&fixture);
     fixture.options.outbox_max = UINT64_MAX;
     fixture_reopen(&fixture);
-    init.body.cluster_init.member.level = 2;
+    init.body.cluster_init.member.level = release_level = 2;
     CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
     fill_store();
+}
+
+/* Release 0.3.0 is stopped after the first step of its pass, and this one goes on. */
+static void test_interrupted_pass(void **state)
+{
+    const struct index_key extension = {RECORD_KEY_EXTENSION, slice_of("pdf")};
+    (void)state;
+    open_at_level_2();
+    CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
+    raise_level(STORE_LEVEL_REKEY);
+    CHECK(step());
+    raise_level(STORE_LEVEL);
+    while (store_keys_outdated(fixture.store)) {
+        check_questions(false);
+        CHECK(step());
+        CHECK_OK(store_flush(fixture.store));
+    }
+    CHECK_U64(store_key_level(fixture.store), STORE_LEVEL_REKEY);
+    /* The scans were stored last, so they have got the present keys. */
+    CHECK_U64(count_by_key(&extension), MESSAGES / 10);
+    do {
+        check_questions(true);
+    } while (step());
+    CHECK_U64(store_key_level(fixture.store), STORE_KEY_LEVEL_MAX);
+    CHECK_U64(count_by_key(&(struct index_key){RECORD_KEY_URL, slice_of("http://b.example/")}), 1);
+    fixture_close(&fixture);
+}
+
+static void test_upgrade(void **state)
+{
+    struct export_view before;
+    struct export_view after;
+    (void)state;
+    open_at_level_2();
     CHECK_U64(fixture_apply(&fixture, advance_command(0, MESSAGES / 2)), REFUSAL_NONE);
     CHECK_OK(store_export(fixture.store, &fixture.arena, &before));
     check_questions(false);
     check_reading_after_stall();
     CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
-    CHECK(!step());
 
     raise_level(STORE_LEVEL_REKEY);
     for (unsigned left = (MESSAGES + MESSAGES / 10) / STORE_REKEY_MAX + 1; left > 0; left--) {
@@ -316,6 +389,7 @@ static void test_upgrade(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_upgrade)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_upgrade),
+                                       cmocka_unit_test(test_interrupted_pass)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
