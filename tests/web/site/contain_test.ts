@@ -164,6 +164,16 @@ test('indicators: a long file in UTF-16 is sent whole, and its hits come first',
   });
 });
 
+test('indicators: a file in Windows-1252 is refused', async () => {
+  await site.visit({ at: 'cases', who: 'viewer' }, async page => {
+    const buffer = Buffer.from('bücher-shop.example', 'latin1');
+    await page.getByRole('button', { name: 'Look up indicators' }).click();
+    const panel = page.getByRole('region', { name: 'Look up indicators' });
+    await panel.getByLabel('File of indicators').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer });
+    await page.getByText('This file is not in UTF-8.').waitFor();
+  });
+});
+
 test('indicators: JSON is sent uncut, without a sample that would not fit', async () => {
   await site.visit({ at: 'cases', who: 'analyst' }, async page => {
     const attributes = [

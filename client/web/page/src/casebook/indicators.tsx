@@ -44,23 +44,26 @@ interface Lookup {
   isDone: boolean;
 }
 
-/* Excel and PowerShell save "Unicode text" as UTF-16. */
+/* As in the tool, the byte-order mark decides. A file without one must be UTF-8. */
 async function textOf(file: File): Promise<string> {
   if (file.size > FILE_SIZE_MAX) {
     throw new CallError(code.invalid, t('indicators_too_many'));
   }
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const [first, second] = bytes;
-  const encoding = first === 0xff || second === 0 ? 'utf-16le' : first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
-  const text = new TextDecoder(encoding).decode(bytes);
-  if (text.startsWith('%PDF-')) {
+  if (new TextDecoder().decode(bytes.subarray(0, 5)) === '%PDF-') {
     /* The node names the format by its beginning. */
     return '%PDF-';
   }
+  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()] ?? 'utf-8';
+  const text = new TextDecoder(encoding).decode(bytes);
   if (text.includes('\0')) {
     throw new CallError(code.invalid, t('indicators_no_text'));
   }
-  return text;
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new CallError(code.invalid, t('indicators_not_utf8'));
+  }
 }
 
 const fits = (document: string) => new Blob([JSON.stringify(document)]).size <= DOCUMENT_SIZE_MAX;

@@ -1848,6 +1848,10 @@ export const sentences = {
     'This JSON file is too large for the web interface. Export it as CSV, or use muster report indicators.',
     'この JSON ファイルは大きすぎるため、画面では照合できません。CSV でエクスポートするか、muster report indicators を使用してください。',
   ],
+  indicators_not_utf8: [
+    'This file is not in UTF-8. Save it as UTF-8; in Excel, as “CSV UTF-8”.',
+    'このファイルは UTF-8 ではありません。UTF-8 (Excel では「CSV UTF-8」) で保存してください。',
+  ],
   indicators_no_text: [
     'This is a workbook, an archive or another binary file. Save the list as CSV or text.',
     'ブックやアーカイブなどのバイナリファイルは読み込めません。リストを CSV またはテキストで保存してください。',
