@@ -23,10 +23,6 @@
 /* Google leads from this path to the address that follows it without a scheme. */
 #define AMP_PATH "/amp/s/"
 
-/* In the order of their values (RFC 4648, section 5). */
-static const char base64_digits[] =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
 /* A link that is being decoded. A size above LINK_SIZE_MAX says that it did not fit. */
 struct target {
     char bytes[LINK_SIZE_MAX];
@@ -108,9 +104,10 @@ static struct slice path_of(struct slice link)
 
 /* ---- Encodings ---- */
 
-/* -1 if the byte is none of the digits. */
-static int value_of(char byte, const char *digits)
+/* The value of Proofpoint's digit for the length of a run; -1 if the byte is none. */
+static int run_of(char byte)
 {
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     const char *found = byte == '\0' ? NULL : strchr(digits, byte);
     return found == NULL ? -1 : (int)(found - digits);
 }
@@ -131,18 +128,19 @@ static void decode_escapes(struct slice text, char escape, char slash, struct ta
     }
 }
 
-/* Up to the first byte that is no digit. */
+/* In either alphabet, up to the first byte that is no digit. */
 static void decode_base64(struct slice text, struct target *out)
 {
     const char *bytes = text.data;
-    unsigned bits = 0;
-    unsigned count = 0;
-    for (size_t i = 0; i < text.size && value_of(bytes[i], base64_digits) >= 0; i++) {
-        bits = bits << 6U | (unsigned)value_of(bytes[i], base64_digits);
-        count += 6;
-        if (count >= 8) {
-            count -= 8;
-            put(out, (char)(bits >> count & 0xFFU));
+    struct base64_decoder decoder = {0};
+    for (size_t i = 0; i < text.size; i++) {
+        const char digit = (char)(bytes[i] == '-' ? '+' : bytes[i] == '_' ? '/' : bytes[i]);
+        uint8_t byte;
+        if (!base64_is_digit(digit)) {
+            return;
+        }
+        if (base64_decode_mime(&decoder, (struct slice){&digit, 1}, &byte) > 0) {
+            put(out, (char)byte);
         }
     }
 }
@@ -170,8 +168,7 @@ static bool restore_all(struct slice text, struct slice removed, bool counts_byt
     bool fits = true;
     out->size = 0;
     for (size_t i = 0; fits && i < text.size; i++) {
-        const int run =
-            i + 2 < text.size && bytes[i + 1] == '*' ? value_of(bytes[i + 2], base64_digits) : -1;
+        const int run = i + 2 < text.size && bytes[i + 1] == '*' ? run_of(bytes[i + 2]) : -1;
         if (bytes[i] != '*') {
             put(out, bytes[i]);
         } else if (run < 0) {
@@ -213,7 +210,7 @@ static void decode_starred(struct slice rest, struct target *out)
     }
     const struct slice text = {.data = rest.data, .size = end - 3};
     removed.size = 0;
-    decode_base64(slice_after(rest, end), &removed);
+    decode_base64(slice_before_any(slice_after(rest, end), "+/"), &removed);
     const struct slice characters = {.data = removed.bytes, .size = removed.size};
     if (removed.size > LINK_SIZE_MAX ||
         !(restore_all(text, characters, true, out) || restore_all(text, characters, false, out))) {
@@ -239,17 +236,11 @@ struct slice link_unescape(struct slice part, struct arena *arena)
     return arena_copy(arena, text_of(&decoded));
 }
 
-/* In either alphabet. */
 static void decode_base64_value(struct slice value, struct target *out)
 {
     struct target digits;
     digits.size = 0;
     decode_escapes(value, '%', '/', &digits);
-    for (size_t i = 0; i < text_of(&digits).size; i++) {
-        if (digits.bytes[i] == '+' || digits.bytes[i] == '/') {
-            digits.bytes[i] = digits.bytes[i] == '+' ? '-' : '_';
-        }
-    }
     decode_base64(text_of(&digits), out);
 }
 
