@@ -41,7 +41,7 @@ export function problemWords(problem: Problem): Words | null {
     const namesButtons = row.pageHelp ?? phraseOf('advice')?.pageHelp;
     return { text: problem.what, helps: namesButtons ? codedWords(said).helps : problem.remedy };
   }
-  const cause = find('reason')?.code || registrationCode(find('error_code')?.text);
+  const cause = find('reason')?.code || registrationErrors.get(find('error_code')?.text ?? '') || '';
   const values = said.values.map(value => (value.name === 'reason' ? { ...value, code: cause } : value));
   return codedWords({ ...said, values });
 }
