@@ -20,7 +20,6 @@
 
 #define MIB (UINT64_C(1) << 20U)
 #define LOG_MIB 64       /* The first files of a new log. */
-#define PIECES_LEVEL 7   /* A joiner of this level fetches pieces instead of an image. */
 #define CHANGED_SHARE 16 /* The leader keeps room for one part in so many of the store. */
 
 void admission_add(struct admission *admission, enum refusal reason)
@@ -172,8 +171,7 @@ void admission_of_room(const struct rpc_admit *admit, const struct admission_lea
                        struct admission *admission)
 {
     const uint64_t store_mib = (leader->store_used + MIB - 1) / MIB;
-    const uint64_t written_mib =
-        admit->level < PIECES_LEVEL ? store_mib : store_mib / CHANGED_SHARE;
+    const uint64_t written_mib = store_mib / CHANGED_SHARE;
     const struct admission_room room = {
         .leader = *leader,
         .leader_disk = {leader->disk_free / MIB, written_mib + 2 * leader->disk_reserve_mib},

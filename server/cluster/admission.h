@@ -98,8 +98,7 @@ MUST_USE struct status admission_of_joiner(struct store *store, const struct rpc
  * which `muster status` warns. Beyond that:
  *
  *   the joiner needs   one copy of the store, and a new log
- *   the leader needs   a sixteenth of the store, for the pieces that change during the transfer; or the whole store for
- *                      a joiner before 0.7.0, which is sent an image. Such a joiner does not tell its own figures. */
+ *   the leader needs   a sixteenth of the store, for the pieces that change during the transfer */
 void admission_of_room(const struct rpc_admit *admit, const struct admission_leader *leader,
                        struct admission *admission);
 

@@ -122,16 +122,17 @@ struct status snapshotter_tell_folder(struct snapshotter *snapshotter, struct ca
     const struct identity *identity = &snapshotter->daemon->identity;
     char folder[SNAPSHOT_PIECE_FOLDER_SIZE + 1] = "";
     struct secret secret = {0};
+    struct rpc_snapshot_folder told = {0};
+    if (call->caller.is_local) {
+        tell_room(snapshotter->daemon, &told);
+    }
     const struct status status = piece_seal_secret(secret_slice(&identity->node_key),
                                                    slice_of(identity->cluster_id), &secret, folder);
     secret_release(&secret);
     if (failed(status)) {
         return status;
     }
-    struct rpc_snapshot_folder told = {.piece_folder = slice_of(folder)};
-    if (call->caller.is_local) {
-        tell_room(snapshotter->daemon, &told);
-    }
+    told.piece_folder = slice_of(folder);
     return call_reply(call, &told);
 }
 

@@ -70,11 +70,10 @@ static void test_merged(void **state)
 #define MIB (UINT64_C(1) << 20U)
 
 /* A store of 1600 MiB, with the default reserve of 64 MiB at both ends. */
-static struct admission judge_room(uint64_t level, uint64_t limit_mib, uint64_t joiner_free_mib,
+static struct admission judge_room(uint64_t limit_mib, uint64_t joiner_free_mib,
                                    uint64_t leader_free_mib)
 {
-    const struct rpc_admit admit = {.level = level,
-                                    .store_size_max_mib = limit_mib,
+    const struct rpc_admit admit = {.store_size_max_mib = limit_mib,
                                     .disk_reserve_mib = limit_mib == 0 ? 0 : 64,
                                     .disk_free = joiner_free_mib * MIB};
     const struct admission_leader leader = {.name = slice_of("mx1"),
@@ -91,29 +90,27 @@ static void test_room(void **state)
 {
     static const struct {
         const char *name;
-        uint64_t level;
         uint64_t limit_mib;
         uint64_t joiner_free_mib;
         uint64_t leader_free_mib;
         enum refusal reason;
         const char *words;
     } rows[] = {
-        {"everything just fits", 7, 1600, 1792, 228, REFUSAL_NONE, ""},
-        {"the joiner's limit", 7, 1599, 1792, 228, REFUSAL_JOINER_STORE_LIMIT,
+        {"everything just fits", 1600, 1792, 228, REFUSAL_NONE, ""},
+        {"the joiner's limit", 1599, 1792, 228, REFUSAL_JOINER_STORE_LIMIT,
          "holds 1600 MiB, but the joining node's store_size_max_mib is 1599.\nSet it to 16384"},
-        {"the joiner's disk", 7, 1600, 1791, 228, REFUSAL_JOINER_DISK,
+        {"the joiner's disk", 1600, 1791, 228, REFUSAL_JOINER_DISK,
          "[joiner_disk] The disk of mx2 has 1791 MiB free, but the join needs 1792 MiB."},
-        {"the joiner's disk is full", 7, 1600, 0, 228, REFUSAL_JOINER_DISK, "has 0 MiB free"},
-        {"the leader's disk", 7, 1600, 1792, 227, REFUSAL_LEADER_DISK,
+        {"the joiner's disk is full", 1600, 0, 228, REFUSAL_JOINER_DISK, "has 0 MiB free"},
+        {"the leader's disk", 1600, 1792, 227, REFUSAL_LEADER_DISK,
          "[leader_disk] The disk of mx1 has 227 MiB free, but the join needs 228 MiB."},
-        {"an older joiner tells no figures", 6, 0, 0, 1728, REFUSAL_NONE, ""},
-        {"and is sent a whole image", 6, 0, 0, 1727, REFUSAL_LEADER_DISK, "needs 1728 MiB"},
+        {"the joiner tells no figures", 0, 0, 228, REFUSAL_NONE, ""},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char message[RPC_ERROR_SIZE_MAX];
-        const struct admission admission = judge_room(
-            rows[i].level, rows[i].limit_mib, rows[i].joiner_free_mib, rows[i].leader_free_mib);
+        const struct admission admission =
+            judge_room(rows[i].limit_mib, rows[i].joiner_free_mib, rows[i].leader_free_mib);
         check_row(rows[i].name);
         CHECK_U64(admission.count, rows[i].reason != REFUSAL_NONE);
         CHECK_U64(admission.reasons[0], rows[i].reason);
@@ -125,7 +122,7 @@ static void test_room(void **state)
 static void test_room_fits_beside_all(void **state)
 {
     char message[RPC_ERROR_SIZE_MAX];
-    struct admission admission = judge_room(7, 1000, 1000, 100);
+    struct admission admission = judge_room(1000, 1000, 100);
     (void)state;
     for (size_t i = 0; i < WORST_COUNT; i++) {
         admission_add(&admission, worst[i]);
