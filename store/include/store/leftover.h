@@ -30,7 +30,6 @@
 
 struct store;
 
-#define STORE_LEFTOVERS_MAX 16        /* Beyond it the oldest is dropped. */
 #define STORE_LEFTOVERS_SIZE_MAX 8192 /* Bytes, when they are packed. */
 
 /* Append all registrations that this state knows of: its leftovers, those seen at appliances, and its own. With `serial`,
