@@ -142,17 +142,16 @@ static void on_deferred(struct call *call)
     resume(call, read_then_run);
 }
 
-static struct status check_gate(const struct call *call)
+static struct status check_level(struct call *call)
 {
-    return level_gate_check(call->daemon, (enum rpc_method)(call->row - rpc_methods));
+    const struct status status =
+        level_gate_check(call->daemon, (enum rpc_method)(call->row - rpc_methods));
+    return failed(status) ? status : mixed_check_call(call);
 }
 
 static struct status route(struct call *call)
 {
-    struct status status = check_gate(call);
-    if (!failed(status)) {
-        status = mixed_check_call(call);
-    }
+    struct status status = check_level(call);
     if (failed(status)) {
         return status;
     }
@@ -213,7 +212,7 @@ static struct status route_suspended(struct call *call)
 {
     char words[SUSPENSION_WORDS_SIZE];
     char all[RPC_ERROR_SIZE_MAX];
-    if (answers_suspended(call) && !failed(check_gate(call))) {
+    if (answers_suspended(call) && !failed(check_level(call))) {
         return run_handler(call);
     }
     suspension_explain(call->daemon->suspension, clock_monotonic_ms(), words);
