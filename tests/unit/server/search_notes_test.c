@@ -6,6 +6,7 @@
 #include "merge/record_puts.h"
 #include "protocol/note_list.h"
 #include "reports/search_notes.h"
+#include "search/search_match.h"
 #include "store/command.h"
 #include "store_fixture.h"
 
@@ -20,9 +21,20 @@ static void apply(struct command command)
     CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
 }
 
-static void store_subject(const char *subject, uint64_t level)
+/* An empty cluster whose index has the keys of this level. */
+static void found_cluster(uint64_t level)
 {
     struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = level;
+    apply(init);
+    apply((struct command){.type = COMMAND_INDEX_CONVERT,
+                           .body.index_convert = {7, STORE_CONVERT_MAX}});
+    apply((struct command){.type = COMMAND_INDEX_REKEY,
+                           .body.index_rekey = {.steps = 1, .level = level}});
+}
+
+static void store_subject(const char *subject, uint64_t level)
+{
     struct command put = {.type = COMMAND_RECORDS_PUT};
     struct message_record record = {.serial = slice_of("A"),
                                     .mid = 1,
@@ -38,12 +50,7 @@ static void store_subject(const char *subject, uint64_t level)
                                                 .arena = &arena,
                                                 .bodies = &bodies,
                                                 .size_max = UINT32_MAX};
-    init.body.cluster_init.member.level = level;
-    apply(init);
-    apply((struct command){.type = COMMAND_INDEX_CONVERT,
-                           .body.index_convert = {7, STORE_CONVERT_MAX}});
-    apply((struct command){.type = COMMAND_INDEX_REKEY,
-                           .body.index_rekey = {.steps = 1, .level = level}});
+    found_cluster(level);
     CHECK_OK(record_puts_make(&options, &(struct codec_list){&record, 1}, &batch,
                               &put.body.records_put.records));
     apply(put);
@@ -107,9 +114,68 @@ static void test_mail_of_an_earlier_release(void **state)
     arena_release(&arena);
 }
 
+/* Release 0.7.0 gave dropped mail the class clean. */
+static void test_stopped_mail_with_older_keys(void **state)
+{
+    const struct message_record record = {.serial = slice_of("A"),
+                                          .mid = 1,
+                                          .revision = START_MS,
+                                          .start_ms = START_MS,
+                                          .last_ms = START_MS,
+                                          .disposition = slice_of("dropped")};
+    struct index_key keys[] = {{RECORD_KEY_CLASS, slice_of("mail")},
+                               {RECORD_KEY_CLASS, slice_of("clean")},
+                               {RECORD_KEY_DISPOSITION, slice_of("dropped")},
+                               {RECORD_KEY_MID, slice_of("1")}};
+    struct buffer body = {0};
+    (void)state;
+    fixture_open(&fixture);
+    found_cluster(RECORD_STOPPED_LEVEL - 1);
+    CHECK_OK(codec_encode(&message_record_codec, CODEC_TAGS, &record, &body));
+    struct record_put one = {.kind = RECORD_MESSAGE,
+                             .serial = record.serial,
+                             .id = slice_of("1"),
+                             .revision = START_MS,
+                             .observed_at_ms = START_MS,
+                             .body = buffer_slice(&body),
+                             .keys = {keys, sizeof keys / sizeof keys[0]}};
+    apply((struct command){.type = COMMAND_RECORDS_PUT, .body.records_put.records = {&one, 1}});
+    CHECK_OK(store_flush(fixture.store));
+    CHECK(has_note("class:clean", "stopped_counts_as_clean"));
+    CHECK(!has_note("class:clean mid:2", "stopped_counts_as_clean"));
+    CHECK(!has_note("mid:1", "stopped_counts_as_clean"));
+    buffer_release(&body);
+    fixture_close(&fixture);
+    arena_release(&arena);
+}
+
+static bool awaits_keys(const char *text)
+{
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = slice_of(text)};
+    struct search_plan plan;
+    struct rpc_freshness freshness = {0};
+    CHECK_OK(search_plan_of(&search, &arena, &plan));
+    CHECK_OK(search_match_note_gaps(&plan, NULL, fixture.store, &freshness));
+    return freshness.reindexing;
+}
+
+/* Release 0.4.0 did not know every wrapper of a link. */
+static void test_only_links_await_their_keys(void **state)
+{
+    (void)state;
+    fixture_open(&fixture);
+    store_subject("July invoice", RECORD_LINKS_LEVEL);
+    CHECK(awaits_keys("https://login.pay.test/sso"));
+    CHECK(!awaits_keys("subject:invoice"));
+    fixture_close(&fixture);
+    arena_release(&arena);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_no_warning_is_dropped_in_silence),
-                                       cmocka_unit_test(test_mail_of_an_earlier_release)};
+                                       cmocka_unit_test(test_mail_of_an_earlier_release),
+                                       cmocka_unit_test(test_stopped_mail_with_older_keys),
+                                       cmocka_unit_test(test_only_links_await_their_keys)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
