@@ -243,7 +243,7 @@ struct status view_registration(struct daemon *daemon, struct arena *arena,
     return registration_doubts_view(daemon->store, arena, &view, out);
 }
 
-static struct slice export_enabled_words(const struct export_view *export)
+static struct slice export_enabled_text(const struct export_view *export)
 {
     if (export->consent != CONSENT_UNSAID) {
         return slice_of(export->consent == CONSENT_GIVEN ? "yes" : "no");
@@ -359,7 +359,7 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .quota_remaining = state.quota_remaining,
         .quota_limit = state.quota_limit,
         .calls_last_hour = state.calls_last_hour,
-        .enabled = export_enabled_words(&view),
+        .enabled = export_enabled_text(&view),
         .omitted = arena_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
         .freshness = daemon_freshness(daemon, stale),
     };

@@ -1,7 +1,6 @@
 /*
- * The admin RPC: every message, declared once; methods.h has the methods. The server includes this header
- * too, so that both sides are compiled from the same tables; docs/reference/rpc.md is generated from them and
- * `rpc.describe` returns them.
+ * The admin RPC: its framing, errors, join tokens and roles. protocol/schema has the
+ * messages, and methods.h has the methods.
  *
  * Protocol: MessagePack-RPC over a UNIX socket (the caller is who the kernel says) or mutual TLS
  * (the caller is who the certificate says). A request is [0, id, method, [params]] with id a 32-bit
@@ -30,47 +29,17 @@
 #include "protocol/record_danger.h"
 #include "protocol/schema/cluster.h"
 #include "protocol/schema/common.h"
+#include "protocol/schema/credentials.h"
+#include "protocol/schema/export.h"
 #include "protocol/schema/records.h"
 #include "protocol/schema/recovery.h"
-#include "protocol/schema/service.h"
+#include "protocol/schema/registration.h"
 
 #define RPC_PROTOCOL_VERSION 1
 #define RPC_FRAME_SIZE_MAX (1U << 20U) /* Bytes of one message; a longer one ends the connection. */
 #define RPC_DEPTH_MAX 10               /* Containers within each other. */
 #define RPC_VALUES_MAX 131072          /* Values in one message: some 1000 records of 100 each. */
-#define RPC_METHOD_SIZE_MAX 48         /* Bytes of a method's name. */
-#define RPC_DEADLINE_DEFAULT_MS 10000U
-#define RPC_DEADLINE_MAX_MS 120000U
-#define RPC_RECORDS_MAX 1000 /* In one records.submit. */
-#define RPC_LIST_MAX 1000    /* Rows of one answer; page on with the field the method names. */
-
-/* Sizes of texts and bytes, in bytes, and counts; those of the domain are the state's own. */
-#define RPC_LEVEL_MAX 65535          /* Levels of commands. */
-#define RPC_NAME_SIZE_MAX 64         /* Nodes, operators, credentials, clusters, feeds, versions. */
-#define RPC_WORD_SIZE_MAX 32         /* One of a few words: a role, a state, a region. */
-#define RPC_ID_SIZE_MAX 128          /* Cloud ids, and ids of records. */
-#define RPC_EXTERNAL_ID_SIZE_MAX 256 /* What a record is called in the cloud. */
-#define RPC_ACTOR_SIZE_MAX 128       /* "uid 0 (root)", an operator, a node. */
-#define RPC_TEXT_SIZE_MAX 512        /* A sentence: comments, reasons, errors. */
-#define RPC_SCOPES_SIZE_MAX 4096     /* Scopes, separated by a space. */
-#define RPC_PEM_SIZE_MAX 32768       /* A certificate with those that issued it. */
-#define RPC_SIGNATURE_SIZE_MAX 128   /* ECDSA on P-256: at most 72. */
-#define RPC_SECRET_SIZE 32           /* A join secret, the cluster key. */
-#define RPC_PASSWORD_SIZE_MAX 512    /* Of an API client. */
-#define RPC_REGISTRATION_TOKEN_SIZE_MAX                                                            \
-    1024                            /* 32 in fact; the node says what is wrong with others. */
-#define RPC_TOKEN_ID_SIZE 16        /* Hexadecimal digits. */
-#define RPC_FINGERPRINT_SIZE_MAX 64 /* Hexadecimal digits of a SHA-256. */
-#define RPC_DIGEST_SIZE_MAX 96      /* An index, a colon, hexadecimal digits. */
 #define RPC_FORWARD_SIZE_MAX (RPC_FRAME_SIZE_MAX - 4096U) /* A forwarded call fits one frame. */
-#define RPC_MEMBERS_MAX 100                               /* 50, and those that were removed. */
-#define RPC_PROBLEMS_MAX 64
-#define RPC_FINDINGS_MAX 128
-#define RPC_CREDENTIALS_MAX 16
-#define RPC_FEATURES_MAX 16         /* Of one credential. */
-#define RPC_DISCARDED_MAX 8         /* Kinds of what a reset throws away. */
-#define RPC_TOKEN_TTL_MAX_S 604800U /* A week. */
-#define RPC_OPERATOR_DAYS_MAX 825U
 #define RPC_ERROR_SIZE_MAX                                                                         \
     2048 /* Bytes of an error's message: every reason to refuse a join at once. */
 
@@ -115,19 +84,6 @@ bool rpc_deleted_text(struct rpc_deleted deleted, char out[RPC_DELETED_TEXT_SIZE
 
 /* ---- cluster ---- */
 
-#define RPC_LEFTOVERS_MAX 16
-#define RPC_LEFTOVERS_SIZE_MAX 8192 /* Bytes, when they are packed. */
-
-#define RPC_REGISTRANTS_MAX 384
-
-#define RPC_REGISTRATION_METHODS_MAX 16
-
-/* cluster.join, to the daemon of the node that wants to join. With `check` nothing is changed:
- * `problems` lists every reason that would refuse, `cluster` whom it would join. Otherwise the
- * answer comes when the node is a member (it restarts its consensus on the way; a client that loses
- * the connection asks cluster.status). */
-#define RPC_UNCHECKED_SIZE_MAX 256
-
 /* The bytes that a joiner signs: what it says of itself, bound to the token. */
 MUST_USE struct status rpc_admit_statement(const struct rpc_admit *admit, struct buffer *out);
 
@@ -139,7 +95,6 @@ MUST_USE struct status rpc_admit_statement(const struct rpc_admit *admit, struct
  */
 #define RPC_JOIN_TOKEN_ADDRESSES_MAX 5
 #define RPC_CLUSTER_ID_SIZE 16 /* As bytes; twice as many hexadecimal digits. */
-#define RPC_JOIN_TOKEN_SIZE_MAX 1024
 struct join_token {
     uint8_t id[8];
     uint8_t secret[32];
@@ -157,9 +112,6 @@ MUST_USE struct status join_token_parse(struct slice text, struct join_token *ou
 /* Is this the SHA-256 of the key of a member that the token names? */
 bool join_token_names(const struct join_token *token, const uint8_t key_hash[32]);
 
-#define RPC_BINDING_SIZE 32 /* What both ends of one TLS connection know: stream_binding(). */
-#define RPC_PROOF_SIZE 64
-
 /* The public half of the key that is derived from a token's secret: what the state keeps of it. */
 MUST_USE struct status join_proof_key(const struct join_token *token, uint8_t out[RPC_SECRET_SIZE]);
 
@@ -169,22 +121,11 @@ MUST_USE struct status join_proof_make(const struct join_token *token, struct sl
 bool join_proof_check(struct slice public_key, struct slice binding, struct slice statement,
                       struct slice proof);
 
-/* ---- records ---- */
-
-#define RPC_SEARCH_KEYS_MAX 8 /* Of one search. */
-
-#define RPC_DETAILS_MAX 32
-
 /* ---- operators and audit ---- */
 
 /* Begins the lines after an operator's certificates that name the nodes: "muster-node ADDRESS KEY", the
  * key as the SHA-256 of SubjectPublicKeyInfo (DER) in hexadecimal digits. To readers of PEM they are nothing. */
 #define RPC_NODE_LINE "muster-node "
-
-/* ---- Sessions: operators who came by the web page, and whose calls the gateway passes on ---- */
-
-#define RPC_SESSIONS_MAX 256
-#define RPC_ORIGIN_SIZE_MAX 63 /* An address without its port. */
 
 /* ---- Roles ---- */
 

@@ -78,7 +78,7 @@ function useChoice(registration: Registration) {
   const [region, setRegion] = useState<string>(regionOf(registration.region) ?? 'AMERICAS');
   /* The test protocol has no name, and is not offered. */
   const ways = registration.methods.flatMap(one => one.name || []);
-  const [through, setThrough] = useState(registration.through || (ways[0] ?? ''));
+  const [through, setThrough] = useState<Registration['through']>(registration.through || (ways[0] ?? ''));
   const method = methodOf(registration, through);
   const [url, setUrl] = useState(registration.url ?? '');
   const fields = (
@@ -93,7 +93,7 @@ function useChoice(registration: Registration) {
       <Select
         name={t('through')}
         value={through}
-        onValue={setThrough}
+        onValue={way => setThrough(way as Registration['through'])}
         choices={ways.map(way => [way, word('through', way)])}
         help={word('gives', through)}
       />
