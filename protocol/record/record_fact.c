@@ -20,20 +20,30 @@
 #define IS_OPTIONAL_OPTIONAL true
 #define IS_OPTIONAL_HIDDEN true
 
-#define FIELD(number, member, at, is_optional, ...)                                                \
-    {.tag = (number), .name = #member, .offset = (at), .optional = (is_optional), __VA_ARGS__},
+#define FIELD(at, number, member, shape, wire, level, merge, copy, gateway, size, key, meaning_)   \
+    {.tag = (number),                                                                              \
+     .name = #member,                                                                              \
+     .offset = (at),                                                                               \
+     .optional = IS_OPTIONAL_##wire,                                                               \
+     .meaning = (meaning_),                                                                        \
+     SHAPE_##shape},
 
-#define REQUEST_FIELD(tag, member, shape, wire, ...)                                               \
-    FIELD(tag, member, offsetof(struct proxy_request, member), IS_OPTIONAL_##wire, SHAPE_##shape)
+#define REQUEST_FIELD(tag, member, ...)                                                            \
+    FIELD(offsetof(struct proxy_request, member), tag, member, __VA_ARGS__)
 static const struct codec_field request_fields[] = {REQUEST_FACTS(REQUEST_FIELD)};
 static const struct codec request_codec =
     CODEC(struct proxy_request, "web_request", request_fields);
 
-#define MESSAGE_FIELD(tag, member, shape, wire, ...)                                               \
-    FIELD(tag, member, offsetof(struct message_record, member), IS_OPTIONAL_##wire, SHAPE_##shape)
+#define MESSAGE_FIELD(tag, member, ...)                                                            \
+    FIELD(offsetof(struct message_record, member), tag, member, __VA_ARGS__)
 static const struct codec_field message_fields[] = {
-    MESSAGE_FACTS(MESSAGE_FIELD)
-        CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
+    MESSAGE_FACTS(MESSAGE_FIELD){.tag = 40,
+                                 .name = "request",
+                                 .offset = offsetof(struct message_record, request),
+                                 .kind = CODEC_MESSAGE,
+                                 .optional = true,
+                                 .of = &request_codec,
+                                 .meaning = "What only a web request has."},
 };
 _Static_assert(sizeof message_fields / sizeof *message_fields <= CODEC_FIELDS_MAX,
                "the decoder has a bit for each field");
@@ -65,7 +75,7 @@ const struct codec message_view_codec = CODEC(struct message_record, "message", 
 #define SEARCH_CODE(kind) .key = RECORD_KEY_##kind
 #define SEARCH_NAME(kind) .key = RECORD_KEY_##kind, .is_name = true
 
-#define FACT_ROW(member, at, shape, since, rule, copy, gateway, fit, search)                       \
+#define FACT_ROW(member, at, shape, since, rule, copy, gateway, fit, search, meaning)              \
     {.field = {.name = #member, .offset = (at), SHAPE_##shape},                                    \
      .size = sizeof(FACT_TYPE_##shape),                                                            \
      .text_size_max = TEXT_SIZE_##shape,                                                           \

@@ -27,8 +27,8 @@ _Static_assert(RPC_MID_SKIPS_MAX == MID_SKIPS_MAX && RPC_MID_COUNT_MIN == MID_CO
 
 static bool is_reason(struct slice reason)
 {
-    return slice_is(reason, RPC_GAP_UNCLEAN_END) || slice_is(reason, RPC_GAP_DROPPED) ||
-           slice_is(reason, RPC_GAP_ROTATION) || slice_is(reason, RPC_GAP_CUT_LINES);
+    return slice_is(reason, LOSS_REASON_UNCLEAN_END) || slice_is(reason, LOSS_REASON_DROPPED) ||
+           slice_is(reason, LOSS_REASON_ROTATION) || slice_is(reason, LOSS_REASON_CUT_LINES);
 }
 
 /* 0 would be shown as no time. */

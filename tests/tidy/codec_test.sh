@@ -47,7 +47,7 @@ compile_fact() {
         cat "$root/protocol/record/record_fact.c"
     } | "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" -x c - 2>&1
 }
-row='1, user, TEXT(9), OPTIONAL, 2, ANY, ALWAYS, MISSING, KEEP, NAME(USER)'
+row='1, user, TEXT(9), OPTIONAL, 2, ANY, ALWAYS, MISSING, KEEP, NAME(USER), "The user."'
 compile_fact "$row"
 for column in 'TEXT(9)' OPTIONAL 2 ANY ALWAYS MISSING KEEP 'NAME(USER)'; do
     open=${row%%"$column"*}${row#*"$column"}

@@ -348,8 +348,6 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
 bool record_answers(const struct message_record *record, enum record_key_kind kind,
                     struct slice text);
 
-#define RECORD_CLASS_STOPPED "stopped"
-
 /* What a message was: "generated", "threat", "spam", "refused", "graymail", "unclear", "stopped" or "clean", the first
  * that it can be called. Generated mail can also be a threat. */
 const char *record_class(const struct message_record *record);

@@ -19,8 +19,6 @@ struct store;
 /* How the URL of a REST API ends. */
 #define ENTRY_BASE_OF_GATEWAY "/esa/api/v2.0"
 #define ENTRY_BASE_OF_MANAGER "/sma/api/v2.0"
-/* Below this level, a leader may take a management appliance for a gateway. */
-#define ENTRY_MANAGER_LEVEL 4
 /* From this level on, accepting an unproven sight overrules it. */
 #define ENTRY_OVERRULE_LEVEL 6
 
