@@ -170,7 +170,7 @@ static void print_methods(void)
 static void print_roles(void)
 {
     (void)printf("\n/* The least role that each method takes, unless a viewer may call it. */\n"
-                 "export const roleNeeded: Partial<Record<Method, Words['user_role']>> = {\n");
+                 "export const roleNeeded: Partial<Record<Method, Words['person_role']>> = {\n");
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         const struct rpc_method_row *row = &rpc_methods[i];
         /* Everybody may change their own password. */

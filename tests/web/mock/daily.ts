@@ -3,11 +3,17 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Affected, AffectedList, HeldPlace, StoredRecord } from '../../../client/web/page/src/wire/types';
+import type { Affected, AffectedList, HeldPlace, StoredRecord, Words } from '../../../client/web/page/src/wire/types';
 import { coded } from './notes';
 import { sketch } from './sketch';
 
 const isWeb = (one: StoredRecord) => one.record.direction === 'web';
+
+const findingsOf: Partial<Record<StoredRecord['class'], Words['scan_finding'][]>> = {
+  threat: ['malware'],
+  spam: ['spam'],
+  graymail: ['marketing'],
+};
 
 export function explained(one: StoredRecord): StoredRecord {
   const { disposition, recipients = [], response = '' } = one.record;
@@ -17,7 +23,7 @@ export function explained(one: StoredRecord): StoredRecord {
     rejected: { why: coded('because_logged', { response }) },
   };
   const what = isWeb(one) ? coded('web_result', { disposition }) : coded(`result.${disposition}`, { whom: 'named' });
-  const findings = { threat: ['malware'], spam: ['spam'], graymail: ['marketing'] }[one.class as string] ?? [];
+  const findings = findingsOf[one.class] ?? [];
   const results = one.results ?? [{ disposition, recipients, what, ...causes[disposition] }];
   return { ...one, findings, main_finding: findings[0] ?? '', scan: findings.map(() => coded('scan_found')), results };
 }

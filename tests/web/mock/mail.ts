@@ -4,9 +4,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Observable, StoredRecord } from '../../../client/web/page/src/wire/types';
-import type { MailClass } from '../../../client/web/page/src/wire/unions';
+import type { Observable, StoredRecord, Words } from '../../../client/web/page/src/wire/types';
 import { sketch } from './sketch';
+
+/* The classes that the invented mail has. */
+export type MailClass = Exclude<Words['record_class'], 'stopped' | 'unclear' | 'generated'>;
 
 const HOUR_MS = 3_600_000;
 

@@ -19,11 +19,11 @@ import {
   type Search,
   type StoredRecord,
   type Verdict,
+  type Words,
 } from '../../../client/web/page/src/wire/types';
-import type { MailClass } from '../../../client/web/page/src/wire/unions';
 import { alertMethods } from './alerts';
 import { affected, explained, heldPlaces } from './daily';
-import { clock } from './mail';
+import { clock, type MailClass } from './mail';
 import { note } from './notes';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
@@ -241,7 +241,7 @@ function caseOf(world: World, id: string | undefined, who: Person): Case {
 
 const same = (a: Observable) => (b: Observable) => a.type === b.type && a.value === b.value;
 
-function change(one: Case, who: Person, what: string, count = 0): void {
+function change(one: Case, who: Person, what: Words['case_event'], count = 0): void {
   one.revision++;
   one.changed = ago(0);
   one.activity.unshift(sketch({ at: ago(0), by: who.name, what, count }));
@@ -420,7 +420,9 @@ function peopleMethods(world: World, confirmed: Set<string>) {
         throw refused('name_exists', 'Something else has this name or key already.', 'Choose another one.');
       }
       world.operators.push({ name, role, fingerprint: '', not_after: null, web: true });
-      world.people.push({ name, role: role as Person['role'], password: web });
+      if (role !== 'feed') {
+        world.people.push({ name, role, password: web });
+      }
       return { not_after: null };
     },
     'session.confirm': ({ password }, who) => {

@@ -11,6 +11,7 @@ import type {
   Triage,
   TriageMember,
   TriageQuery,
+  Words,
 } from '../../../client/web/page/src/wire/types';
 import { affected } from './daily';
 import { clock, payUrl, wave } from './mail';
@@ -51,7 +52,10 @@ const candidates = [
   { kind: 'host', key: 'domain', value: wave.domain, why: 'new' },
   { kind: 'host', key: 'domain', value: FOOTER_HOST, why: 'familiar' },
   { kind: 'ip', key: 'ip', value: wave.ip, why: 'weak' },
-];
+] as const;
+
+/* A record's disposition is any text. The invented mail has these. */
+const results: Words['campaign_result'][] = ['delivered', 'dropped', 'quarantined', 'rejected'];
 
 const has = ({ record }: StoredRecord, value: string) =>
   record.sender === value || Boolean(record.observables?.some(one => one.value === value));
@@ -101,7 +105,7 @@ export function triage(world: World, { mails = [], use = [], ignore = [], since,
       at: start,
       sender,
       subject,
-      disposition,
+      disposition: results.find(result => result === disposition) ?? '',
       recipient: recipients?.[0] ?? '',
       because: because(one),
     };

@@ -166,7 +166,9 @@ export function waveMethods(world: World) {
       freshness: world.status.freshness,
     }),
     'report.indicators': ({ text = '' }: Params<'report.indicators'>) => ({
-      rows: [{ type: 'domain', value: text, query: `domain:${text}`, messages: 1, requests: 0, last_seen: ago(0) }],
+      rows: [
+        { type: 'domain' as const, value: text, query: `domain:${text}`, messages: 1, requests: 0, last_seen: ago(0) },
+      ],
       unread_count: 0,
       rest: '',
       freshness: world.status.freshness,

@@ -18,8 +18,8 @@ import type {
   Operator,
   PivotAnswer,
   StoredRecord,
+  Words,
 } from '../../../client/web/page/src/wire/types';
-import type { Disposition, Role } from '../../../client/web/page/src/wire/unions';
 import { addHeldMail, type Held, heldMessage } from './held';
 import { addRequests, clock, makeMail, payUrl, pdf, wave } from './mail';
 import { coded } from './notes';
@@ -32,7 +32,7 @@ export const ago = (ms: number) => new Date(clock.now() - ms).toISOString();
 
 export interface Person {
   name: string;
-  role: Role;
+  role: Words['person_role'];
   password: string;
 }
 
@@ -71,7 +71,7 @@ export interface World {
   cases: Case[];
   current: Map<string, string>;
   theirs: CloudCase[];
-  verdicts: Map<string, Disposition>;
+  verdicts: Map<string, Words['verdict_disposition']>;
   actions: PivotAnswer[];
   faults: Faults;
 }
@@ -164,7 +164,7 @@ export function emptyCase(id: string, title: string, more: Partial<Case>): Case 
   });
 }
 
-const verdicts: [string, Disposition][] = [
+const verdicts: [string, Words['verdict_disposition']][] = [
   [wave.domain, 'malicious'],
   [payUrl, 'malicious'],
   [pdf, 'malicious'],
@@ -296,7 +296,7 @@ export function makeWorld(messages = 4000): World {
         {
           what: 'mx3 has 9 % of its disk left. It will stop taking records at 5 %.',
           remedy: 'Make room on the disk that holds /var/lib/muster, or give it a larger one.',
-          about: 'mx3',
+          about: 'members',
           severe: false,
         },
       ],

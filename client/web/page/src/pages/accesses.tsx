@@ -21,7 +21,16 @@ import { TimeMenu } from './time_menu';
 const PAGE = 200;
 /* This target continues with a sentence for each file. */
 const MALWARE = 'report:malware';
-const actions = ['sign-in', 'refused', 'search', 'open', 'report', 'download', 'relay', 'review'];
+const actions: Words['access_action'][] = [
+  'sign-in',
+  'refused',
+  'search',
+  'open',
+  'report',
+  'download',
+  'relay',
+  'review',
+];
 
 function Gap({ node, cause, at, count, detail, detail_coded }: AccessGap) {
   const sentence = (sentenceFor('gap', cause) ?? 'gap_silent') as 'gap_lost';
@@ -94,10 +103,11 @@ function Filter({ name, label }: { name: 'who' | 'text'; label: string }) {
 
 export function Accesses() {
   const range = rangeOf(7 * 24);
-  const { who: actor = '', text = '', action = '', before = '' } = route.value.query;
+  const { who: actor = '', text = '', before = '' } = route.value.query;
+  const action = actions.find(one => one === route.value.query.action) ?? '';
   const query: Params<'access.list'> = {
     ...(range ? { since: range.from, until: range.until } : {}),
-    ...{ actor, text, action: action as Words['access_action'] | '', before: Number(before) || 0, limit: PAGE },
+    ...{ actor, text, action, before: Number(before) || 0, limit: PAGE },
   };
   const reply = useAnswer(`access ${JSON.stringify(query)}`, () => read('access.list', query));
   const { entries = [], gaps = [], next } = reply.value ?? {};

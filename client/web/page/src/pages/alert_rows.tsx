@@ -9,7 +9,7 @@ import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
-import type { Alert } from '../wire/types';
+import type { Alert, Words } from '../wire/types';
 import { codedText } from '../words/coded';
 import { number, t } from '../words/words';
 import { DoneBy } from './alert_detail';
@@ -105,10 +105,14 @@ function Table({ alerts, selection, kind, beside, cells, children }: TableProps)
   ) : null;
 }
 
+const orders: Words['alert_order'][] = ['clicks', 'reporters', 'recipients', 'sender', 'time'];
+
+export const chosenOrder = () => orders.find(one => one === route.value.query.sort);
+
 /* The node sorts, so that a column orders all pages. */
-function SortHeading({ column, name, kind }: { column: string; name: string; kind: string }) {
-  const { sort = 'clicks', reverse } = route.value.query;
-  const isChosen = sort === column;
+function SortHeading({ column, name, kind }: { column: Words['alert_order']; name: string; kind: string }) {
+  const { reverse } = route.value.query;
+  const isChosen = (chosenOrder() ?? 'clicks') === column;
   const isAscending = Boolean(reverse) !== (column === 'sender');
   const choose = () => refine({ sort: column, reverse: isChosen && !reverse ? '1' : undefined, before: undefined });
   return (

@@ -9,23 +9,27 @@ import { useReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
 import { attempt } from '../show/notice';
 import { address, type Query, refine, route } from '../show/route';
-import type { Alert, Params, Result } from '../wire/types';
+import type { Alert, Params, Result, Words } from '../wire/types';
 import { number, t } from '../words/words';
 import { AlertDetail } from './alert_detail';
 import { DoneButtons, type Finish, markDone } from './alert_done';
 import { isReport, takeVerdict, type Verdict } from './alert_facts';
-import { RaisedRows, ReportedRows } from './alert_rows';
+import { chosenOrder, RaisedRows, ReportedRows } from './alert_rows';
 import { isSelectable, type Selection, useSelection } from './alert_selection';
 import { Failed, Freshness } from './freshness';
 import { Chip } from './messages';
 
-const questionOf = ({ state, before, sort = '', reverse, sender = '', mark = '' }: Query): Params<'alert.list'> => ({
+const knownMarks: Words['alert_mark'][] = ['none', 'known_sender', 'graymail'];
+
+const chosenMark = () => knownMarks.find(one => one === route.value.query.mark);
+
+const questionOf = ({ state, before, reverse, sender = '' }: Query): Params<'alert.list'> => ({
   done: state === 'done',
   before: Number(before) || 0,
-  sort,
+  sort: chosenOrder() ?? '',
   reverse: Boolean(reverse),
   sender,
-  mark,
+  mark: chosenMark() ?? '',
 });
 
 const focusRow = (alert: Alert | undefined) =>
@@ -38,7 +42,7 @@ interface QueueProps {
 }
 
 function MarkMenu() {
-  const { mark } = route.value.query;
+  const mark = chosenMark();
   const marks = [
     [undefined, t('alerts_mark_any')],
     ['none', t('alerts_mark_none')],
@@ -58,7 +62,7 @@ function MarkMenu() {
 }
 
 function Bar({ list: { alerts, next, open }, selection, finish }: QueueProps) {
-  const { state, sender, before, mark } = route.value.query;
+  const { state, sender, before } = route.value.query;
   const selected = selection.alerts;
   return (
     <div class="bar">
@@ -70,7 +74,7 @@ function Bar({ list: { alerts, next, open }, selection, finish }: QueueProps) {
           {isDone ? t('alerts_done') : `${t('alerts_open')} ${number(open)}`}
         </Button>
       ))}
-      {(mark || alerts.some(isReport)) && <MarkMenu />}
+      {(chosenMark() || alerts.some(isReport)) && <MarkMenu />}
       {sender && <Chip name="sender" value={sender} />}
       <span class="sp" />
       {selected.length > 0 ? (
@@ -89,8 +93,8 @@ function Bar({ list: { alerts, next, open }, selection, finish }: QueueProps) {
 }
 
 function explainEmpty(open: number): string {
-  const { state, sender, mark } = route.value.query;
-  if (mark) {
+  const { state, sender } = route.value.query;
+  if (chosenMark()) {
     return t('alerts_none_of_mark');
   }
   if (sender) {

@@ -17,15 +17,15 @@ import { Failed } from './freshness';
 import { Command } from './members';
 
 const DAYS_MAX = 3650;
-const roles = ['monitor', 'helpdesk', 'viewer', 'operator', 'admin'];
+const roles: Words['caller_role'][] = ['monitor', 'helpdesk', 'viewer', 'operator', 'admin'];
 
 function Create({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
-  const [role, setRole] = useState('viewer');
+  const [role, setRole] = useState<Words['caller_role']>('viewer');
   const [days, setDays] = useState('365');
   const [secret, setSecret] = useState('');
   const create = async () => {
-    const wanted = { name: name.trim(), role: role as Words['caller_role'], days: Number(days) };
+    const wanted = { name: name.trim(), role, days: Number(days) };
     setSecret((await call('api.token.create', wanted)).token ?? '');
   };
   return secret ? (

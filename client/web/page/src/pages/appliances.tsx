@@ -51,8 +51,8 @@ function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => vo
       </td>
       <td class="mono wide-only">{serial !== name && <Foreign text={serial} />}</td>
       <td>{appliance.logs.map(log => word('log', log)).join(', ')}</td>
-      <td class="nowrap" title={moment(new Date(last_arrival))}>
-        {ago(last_arrival)}
+      <td class="nowrap" title={last_arrival ? moment(last_arrival) : undefined}>
+        {last_arrival ? ago(last_arrival) : '–'}
       </td>
       <td class="num lesser" data-label={t('records_last_hour')}>
         {number(appliance.records_last_hour)}

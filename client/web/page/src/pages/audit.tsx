@@ -10,7 +10,7 @@ import { periodOf, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
-import type { AuditLine, Time } from '../wire/types';
+import type { AuditLine, Time, Words } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { codedParts, codedText, isJapanese, rowOf } from '../words/coded';
 import { storedText } from '../words/stored';
@@ -23,14 +23,24 @@ import { TimeMenu } from './time_menu';
 const PAGE = 1000;
 const PAGES_MAX = 10;
 
-const actions = ['response', 'case', 'alert', 'access', 'records', 'backup', 'xdr', 'appliance', 'cluster'];
+const actions: Words['audit_action'][] = [
+  'response',
+  'case',
+  'alert',
+  'access',
+  'records',
+  'backup',
+  'xdr',
+  'appliance',
+  'cluster',
+];
 const actionName = (action: string) => (action ? word('audited', action) : t('access_any'));
 
 interface Filter {
   since?: Time;
   until?: Time;
   actor?: string;
-  action?: string;
+  action?: Words['audit_action'];
 }
 
 /* A response action has the line of its request. The page adds its outcome at a gateway only if that is no success. */

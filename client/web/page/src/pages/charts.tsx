@@ -5,12 +5,12 @@
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { axisDay, clock, stepName } from '../show/time';
-import type { FlowStep } from '../wire/types';
-import type { MailClass, RareClass } from '../wire/unions';
+import type { FlowStep, Words } from '../wire/types';
 import { number, t, word } from '../words/words';
 
-const classes: MailClass[] = ['clean', 'graymail', 'spam', 'threat', 'refused'];
-const rare: RareClass[] = ['stopped', 'unclear', 'generated'];
+const classes: Words['record_class'][] = ['clean', 'graymail', 'spam', 'threat', 'refused'];
+/* The flow shows these only where they occur. */
+const rare: Words['record_class'][] = ['stopped', 'unclear', 'generated'];
 const stack = ['clean', 'graymail', 'spam', 'refused', ...rare] as const;
 
 export const classesIn = (steps: FlowStep[]) => [
@@ -83,7 +83,7 @@ function Bar({
 }) {
   const shown = classesIn([step]);
   let y = FLOW.base;
-  const bar = (name: MailClass | RareClass, height: number, base: number) =>
+  const bar = (name: Words['record_class'], height: number, base: number) =>
     step[name] > 0 && (
       <rect
         class={`f-${name}`}

@@ -25,14 +25,14 @@ const countOf = ({ records, is_estimate }: DeletionPlan) =>
   is_estimate ? t('about_n', { n: records }) : number(records);
 
 const periodOf = ({ from, before }: DeletionPlan) =>
-  period(from ?? new Date(0).toISOString(), new Date(Date.parse(before) - 1).toISOString());
+  before ? period(from ?? new Date(0).toISOString(), new Date(Date.parse(before) - 1).toISOString()) : '–';
 
 const reasonOf = (plan: DeletionPlan, retention: Retention) =>
   plan.reason === 'age' ? t('older_than_days', { n: daysOf(plan, retention) }) : word('deleted_for', plan.reason);
 
 /* The leader judges ages by its clock, and the browser has a second opinion. An hour allows for the browser's. */
 const seemsYounger = (plan: DeletionPlan, retention: Retention) =>
-  plan.reason === 'age' && Date.parse(plan.before) > Date.now() - daysOf(plan, retention) * DAY_MS + DAY_MS / 24;
+  plan.reason === 'age' && Date.parse(plan.before ?? '') > Date.now() - daysOf(plan, retention) * DAY_MS + DAY_MS / 24;
 
 const seemsPast = (plan: DeletionPlan) => plan.reason === 'future' && Date.parse(plan.from ?? '') < Date.now();
 

@@ -20,8 +20,8 @@ function Line({ said }: { said: Said }) {
 }
 
 /* `role` is the one that the user is to get, or empty for a removal. With null, nothing is asked. */
-export function useGrants(name: string, role: string | null) {
-  const reply = useSideReply('operator.grants', role === null ? null : { name, role: role as Words['user_role'] | '' });
+export function useGrants(name: string, role: Words['user_role'] | '' | null) {
+  const reply = useSideReply('operator.grants', role === null ? null : { name, role });
   const { grants = [], warnings = [] } = (role !== null && !reply.isAwaited && reply.value) || {};
   return {
     off: reply.isAwaited && t('looking_at', { name }),

@@ -11,12 +11,12 @@ import { tell } from '../show/notice';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import { saveFile } from '../wire/files';
-import type { M365 } from '../wire/types';
+import type { M365, Words } from '../wire/types';
 import { codedText } from '../words/coded';
 import { parts, t } from '../words/words';
 import { Command } from './members';
 
-const clouds: [string, string][] = [
+const clouds: [Words['m365_cloud'], string][] = [
   ['global', 'Global, GCC'],
   ['gcc-high', 'GCC High'],
   ['dod', 'DoD'],
@@ -43,7 +43,7 @@ function Application({ m365, onClose }: FormProps) {
     >
       <Field name={t('mailbox_tenant')} value={tenant} onValue={setTenant} spellcheck={false} required />
       <Field name={t('mailbox_client_id')} value={client} onValue={setClient} spellcheck={false} required />
-      <Select name={t('m365_cloud')} value={cloud} onValue={one => setCloud(one as typeof cloud)} choices={clouds} />
+      <Select name={t('m365_cloud')} value={cloud} onValue={setCloud} choices={clouds} />
     </Dialog>
   );
 }

@@ -10,7 +10,7 @@ import { Foreign } from '../show/foreign';
 import { tell } from '../show/notice';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import { exists, followRole, session } from '../wire/session';
+import { exists, followRole, type Role, session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
@@ -20,9 +20,9 @@ import { Failed, Freshness } from './freshness';
 import { useGrants } from './grants';
 
 const PASSWORD_MIN = 12;
-const roles = ['helpdesk', 'viewer', 'operator', 'admin'];
+const roles: Role[] = ['helpdesk', 'viewer', 'operator', 'admin'];
 
-function RoleField({ value, onValue }: { value: string; onValue: (role: string) => void }) {
+function RoleField({ value, onValue }: { value: Role; onValue: (role: Role) => void }) {
   return (
     <Select
       name={t('role')}
@@ -33,8 +33,8 @@ function RoleField({ value, onValue }: { value: string; onValue: (role: string) 
   );
 }
 
-function NewRole({ of: { name, role: before }, onClose }: { of: Operator; onClose: () => void }) {
-  const [role, setRole] = useState<string>(before);
+function NewRole({ name, before, onClose }: { name: string; before: Role; onClose: () => void }) {
+  const [role, setRole] = useState(before);
   const grants = useGrants(name, role === before ? null : role);
   const save = () => call('operator.role', { name, role }).then(followRole);
   return (
@@ -56,7 +56,7 @@ function NewRole({ of: { name, role: before }, onClose }: { of: Operator; onClos
 function Add({ onDone, onClose }: { onDone: () => void; onClose: () => void }) {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const [role, setRole] = useState('viewer');
+  const [role, setRole] = useState<Role>('viewer');
   return (
     <Dialog
       title={t('add_person')}
@@ -173,7 +173,8 @@ function Sessions() {
   ) : null;
 }
 
-type Asked = { what: 'add' } | { what: 'role'; of: Operator } | { what: 'password' | 'remove'; name: string } | null;
+type Asked =
+  { what: 'add' } | { what: 'role'; name: string; before: Role } | { what: 'password' | 'remove'; name: string } | null;
 
 export function PeoplePage() {
   const reply = useReply('operator.list', {}, ['cluster']);
@@ -181,6 +182,12 @@ export function PeoplePage() {
   const close = () => ask(null);
   const again = () => void reply.again();
   const operators: Operator[] = reply.value?.operators ?? [];
+  const roleChoices = ({ name, role }: Operator) => {
+    const before = roles.find(one => one === role);
+    return exists('operator.role') && before
+      ? [{ name: t('new_role'), act: () => ask({ what: 'role', name, before }) }]
+      : [];
+  };
   return (
     <>
       <div class="head">
@@ -229,9 +236,7 @@ export function PeoplePage() {
                       label={t('actions_for', { name: one.name })}
                       choices={[
                         { name: t('new_password'), act: () => ask({ what: 'password', name: one.name }) },
-                        ...(exists('operator.role') && roles.includes(one.role)
-                          ? [{ name: t('new_role'), act: () => ask({ what: 'role', of: one }) }]
-                          : []),
+                        ...roleChoices(one),
                         {
                           name: <span class="danger">{t('remove_menu')}</span>,
                           act: () => ask({ what: 'remove', name: one.name }),
@@ -253,7 +258,7 @@ export function PeoplePage() {
       </div>
       {asked?.what === 'add' && <Add onDone={again} onClose={close} />}
       {asked?.what === 'password' && <NewPassword name={asked.name} onClose={close} />}
-      {asked?.what === 'role' && <NewRole of={asked.of} onClose={close} />}
+      {asked?.what === 'role' && <NewRole name={asked.name} before={asked.before} onClose={close} />}
       {asked?.what === 'remove' && <Remove name={asked.name} onDone={again} onClose={close} />}
     </>
   );

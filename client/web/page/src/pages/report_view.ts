@@ -9,7 +9,7 @@ import { readAnywhere, useAnswer } from '../live/reply';
 import { nextHour } from '../show/range';
 import { address, type Query } from '../show/route';
 import { exists } from '../wire/session';
-import type { Flow } from '../wire/types';
+import type { Flow, Words } from '../wire/types';
 import { sumOf } from './charts';
 import { dayRuns, joinDays, joinParts } from './flow_days';
 import { between, endsOf, type Period } from './periods';
@@ -24,7 +24,7 @@ export interface View extends Period {
   /* Hours, if the period moves with the time. */
   last?: number | undefined;
   serial?: string;
-  direction?: string;
+  direction?: Words['report_direction'];
   /* The search whose messages are counted, as an address has it. Empty: all. */
   criteria: Query;
 }

@@ -10,7 +10,7 @@ import { Button, Menu } from '../show/controls';
 import { minute, type Range, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
 import { periodName, zone } from '../show/time';
-import type { Flow } from '../wire/types';
+import type { Flow, Words } from '../wire/types';
 import { t, word } from '../words/words';
 import { useComparison } from './comparison';
 import { Freshness } from './freshness';
@@ -185,11 +185,13 @@ function Choices({ view, flow }: { view: View; flow: Flow | undefined }) {
   );
 }
 
+const directions: Words['report_direction'][] = ['mail', 'incoming', 'outgoing', 'web'];
+
 export function ReportsPage() {
   const { id, query } = route.value;
   const isMonth = id === 'month';
   const range = isMonth ? (rangeOf() ?? { ...chosenMonth(), last: undefined }) : (rangeOf(24) as Range);
-  const direction = id === 'web' ? 'web' : (query.direction ?? 'both');
+  const direction = id === 'web' ? 'web' : (directions.find(one => one === query.direction) ?? 'both');
   const view: View = {
     ...range,
     criteria: criteriaOf(query),

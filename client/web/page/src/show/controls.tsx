@@ -412,7 +412,7 @@ export function Field({
   );
 }
 
-export function Select({
+export function Select<Value extends string>({
   name,
   value,
   onValue,
@@ -420,16 +420,22 @@ export function Select({
   help,
 }: {
   name: string;
-  value: string;
-  onValue: (value: string) => void;
-  choices: [string, string][];
+  value: Value;
+  onValue: (value: NoInfer<Value>) => void;
+  choices: [NoInfer<Value>, string][];
   help?: ComponentChildren;
 }) {
   const id = useId();
+  const choose = (value: string) => {
+    const choice = choices.find(([key]) => key === value);
+    if (choice) {
+      onValue(choice[0]);
+    }
+  };
   return (
     <div>
       <label for={id}>{name}</label>
-      <select id={id} value={value} onChange={event => onValue(event.currentTarget.value)}>
+      <select id={id} value={value} onChange={event => choose(event.currentTarget.value)}>
         {choices.map(([key, text]) => (
           <option value={key}>{text}</option>
         ))}

@@ -5,8 +5,9 @@
  */
 import { computed, signal } from '@preact/signals';
 import { CallError, request } from './call';
-import { type Method, roleNeeded, type Time } from './types';
-import type { Role } from './unions';
+import { type Method, roleNeeded, type Time, type Words } from './types';
+
+export type Role = Words['person_role'];
 
 export interface Session {
   name: string;
