@@ -51,7 +51,7 @@ test('the refusal of a server goes when another is chosen, and a host that was s
 });
 
 test('a registration whose machine is lost, or that is stuck, can be forgotten', async () => {
-  for (const change of [{ lost: true }, { state: 'deregistering' }, { state: 'registering' }]) {
+  for (const change of [{ lost: true }, { state: 'deregistering' }, { state: 'registering' }] as const) {
     await stage.visit({}, async page => {
       await openCloud(page, { through: 'connector', ...change });
       await page.getByRole('button', { name: 'Abandon the registration' }).click();
@@ -98,7 +98,7 @@ test('the steps are whole sentences before an appliance is chosen by its serial 
 
 test('the refusal of a second registration names the first', async () => {
   await stage.visit({ state: 'not registered' }, async page => {
-    const appliances = [
+    const appliances: Sketch<Registration['appliances']> = [
       { name: 'esa1', serial: 'GW-1', registration: 'registered', suggested: true },
       { name: 'esa2', serial: 'GW-2', registration: 'registered' },
     ];
@@ -123,7 +123,9 @@ test('an appliance that was deregistered is not shown as registered', async () =
 
 test('what may be left in the cloud is shown until the registration is compared with the portal', async () => {
   await stage.visit({}, async page => {
-    const leftovers = [{ through: 'connector', region: 'EUROPE', machine: 'mx3', serial: 'S-3' }];
+    const leftovers: Sketch<Registration['leftovers']> = [
+      { through: 'connector', region: 'EUROPE', machine: 'mx3', serial: 'S-3' },
+    ];
     await openCloud(page, { epoch: 7, outdated: true, leftovers });
     await page.getByText('registration of mx3 (serial S-3, Europe) may still be').waitFor();
     await page.getByText('may have missed a registration').waitFor();
@@ -136,7 +138,7 @@ test('what may be left in the cloud is shown until the registration is compared 
 
 test('an API client of another organisation is used only after a question, and what differs is named', async () => {
   await stage.visit({}, async page => {
-    const features = [{ feature: 'pivot_menu', available: true, missing: '' }];
+    const features: Credential['features'] = [{ feature: 'pivot_menu', available: true, missing: '' }];
     await openCloud(page, { region: 'EUROPE' }, [
       client('main', { organisation: 'org-1' }),
       client('other', { organisation: 'org-2', region: 'AMERICAS', selected: false, features }),

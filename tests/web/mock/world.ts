@@ -402,13 +402,13 @@ export const states: Record<string, (world: World) => void> = {
       pending: 0,
       dead_lettered: 0,
       delivered_at: null,
-      state: 'not registered',
+      state: 'not enabled',
       calls_last_hour: 0,
     });
   },
   'not registered': world => {
     Object.assign(world.status.registration, { state: 'enabled', machine: '', since: null, not_after: null });
-    world.status.export.state = 'not registered';
+    world.status.export.state = 'not enabled';
     states['no response scope']?.(world);
   },
   'led by another': world => {

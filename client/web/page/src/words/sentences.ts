@@ -197,7 +197,6 @@ export const sentences = {
   region_apjc: ['Asia-Pacific', 'アジア太平洋'],
   export: ['Export', 'エクスポート'],
   export_not_enabled: ['Not enabled', '無効'],
-  export_not_registered: ['not registered yet', '未登録です'],
   export_no_credentials: ['no API client yet', 'API クライアントがありません'],
   export_credentials_not_verified_yet: ['API client not verified yet', 'API クライアントは未確認です'],
   export_credentials_refused_by_the_cloud: [
