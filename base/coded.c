@@ -88,7 +88,8 @@ struct coded coded_cause_get(const struct coded *coded, const char *name,
         }
     }
     const struct coded_value cause = coded_value_get(coded, name);
-    return (struct coded){cause.code, {count > 0 ? room : NULL, count}, cause.text};
+    return (struct coded){
+        cause.code, {.items = count > 0 ? room : NULL, .count = count}, cause.text};
 }
 
 static struct slice copy_text(struct arena *arena, struct slice text, size_t size_max)
@@ -110,7 +111,8 @@ static struct slice copy_text(struct arena *arena, struct slice text, size_t siz
 }
 
 /* An empty value is left out. */
-static void add_value(struct arena *arena, struct codec_list *list, struct coded_value value)
+static void add_value(struct arena *arena, union list_of_coded_value *list,
+                      struct coded_value value)
 {
     const bool is_empty =
         value.text.size == 0 && value.code.size == 0 && value.count == 0 && value.at_ms == 0;
@@ -123,14 +125,13 @@ static void add_value(struct arena *arena, struct codec_list *list, struct coded
     value.name = copy_text(arena, value.name, CODED_NAME_SIZE_MAX);
     value.text = copy_text(arena, value.text, CODED_VALUE_SIZE_MAX);
     value.code = copy_text(arena, value.code, CODED_CODE_SIZE_MAX);
-    ((struct coded_value *)list->items)[list->count++] = value;
+    list->items[list->count++] = value;
 }
 
 static bool names_fit(struct slice name, const struct coded *cause)
 {
-    const struct coded_value *values = cause->values.items;
     for (size_t i = 0; i < cause->values.count; i++) {
-        if (name.size + 1 + values[i].name.size > CODED_NAME_SIZE_MAX) {
+        if (name.size + 1 + cause->values.items[i].name.size > CODED_NAME_SIZE_MAX) {
             return false;
         }
     }
@@ -138,7 +139,7 @@ static bool names_fit(struct slice name, const struct coded *cause)
 }
 
 /* `spare_count` is the room in the list that the outer code's own values do not need. */
-static void add_cause(struct arena *arena, struct codec_list *list, struct slice name,
+static void add_cause(struct arena *arena, union list_of_coded_value *list, struct slice name,
                       const struct coded *cause, size_t *spare_count)
 {
     if (cause->values.count > *spare_count || !names_fit(name, cause)) {
@@ -149,7 +150,7 @@ static void add_cause(struct arena *arena, struct codec_list *list, struct slice
     add_value(arena, list,
               (struct coded_value){.name = name, .text = cause->text, .code = cause->code});
     for (size_t i = 0; i < cause->values.count; i++) {
-        struct coded_value value = ((const struct coded_value *)cause->values.items)[i];
+        struct coded_value value = cause->values.items[i];
         struct buffer path = {0};
         buffer_print(&path, "%.*s.%.*s", SLICE_ARG(name), SLICE_ARG(value.name));
         value.name = buffer_slice(&path);
@@ -160,11 +161,10 @@ static void add_cause(struct arena *arena, struct codec_list *list, struct slice
 
 struct coded coded_copy(struct arena *arena, const struct coded *coded)
 {
-    const struct coded_value *values = coded->values.items;
     struct coded copy = {.code = copy_text(arena, coded->code, CODED_CODE_SIZE_MAX),
                          .text = copy_text(arena, coded->text, CODED_TEXT_SIZE_MAX)};
     for (size_t i = 0; i < coded->values.count; i++) {
-        add_value(arena, &copy.values, values[i]);
+        add_value(arena, &copy.values, coded->values.items[i]);
     }
     return copy;
 }
@@ -184,10 +184,10 @@ static uint64_t number_of(struct slice text)
 
 /* Reads the values of `code` from `*next` on. Each level takes a text, so the depth is bounded. */
 /* NOLINTNEXTLINE(misc-no-recursion) */
-static struct codec_list read_values(struct arena *arena, struct slice code,
-                                     const struct coded_failure *failure, size_t *next)
+static union list_of_coded_value read_values(struct arena *arena, struct slice code,
+                                             const struct coded_failure *failure, size_t *next)
 {
-    struct codec_list list = {0};
+    union list_of_coded_value list = {0};
     const struct catalogue_row *row = catalogue_find(code);
     if (row == NULL) {
         if (code.size > 0) {

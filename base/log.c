@@ -17,6 +17,7 @@
 #define SD_JOURNAL_SUPPRESS_LOCATION
 #include <systemd/sd-journal.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 
 #define FIELDS_MAX 16
@@ -39,7 +40,7 @@ bool log_level_parse(const char *text, enum log_level *out)
         {"error", LOG_LEVEL_ERROR}, {"warning", LOG_LEVEL_WARNING}, {"notice", LOG_LEVEL_NOTICE},
         {"info", LOG_LEVEL_INFO},   {"debug", LOG_LEVEL_DEBUG},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcmp(text, rows[i].name) == 0) {
             *out = rows[i].level;
             return true;

@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/number.h"
@@ -34,7 +35,7 @@ struct status program_find(const char *name, char out[PATH_MAX])
         return fail_errno(errno, "find %s", name);
     }
     const char *folder = dirname(self);
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 0; i < COUNT(places); i++) {
         if (snprintf(out, PATH_MAX, "%s/%s%s", folder, places[i], name) < PATH_MAX &&
             access(out, X_OK) == 0) {
             return OK;

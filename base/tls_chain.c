@@ -8,6 +8,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define HANDSHAKE_HEADER_SIZE 4
 #define DER_VERSION 0xA0    /* The tag of the optional first field of a certificate. */
 #define FIELDS_BEFORE_KEY 5 /* Serial number, signature, issuer, validity, subject. */
@@ -79,7 +81,7 @@ static bool has_usual_key(struct slice der)
     }
     struct slice key = take_value(&fields);
     const struct slice algorithm = take_value(&key);
-    for (size_t i = 0; i < sizeof usual_keys / sizeof usual_keys[0]; i++) {
+    for (size_t i = 0; i < COUNT(usual_keys); i++) {
         if (slice_equal(algorithm, usual_keys[i])) {
             return true;
         }

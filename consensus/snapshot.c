@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "base/units.h"
 #include "guard/raft_view.h"
 #include "node.h"
 
@@ -23,8 +24,8 @@
 #define SLOW_SHARE 4U  /* A snapshot is slow that takes this part of an election time-out. */
 #define RETRY_MS 5000U /* After a snapshot that failed, which is most likely a full disk. */
 /* The first cut by age comes sooner, for a node that is restarted daily. */
-#define SCRUB_FIRST_MS UINT64_C(3600000)
-#define SCRUB_EVERY_MS UINT64_C(86400000)
+#define SCRUB_FIRST_MS HOUR_MS
+#define SCRUB_EVERY_MS DAY_MS
 
 static uint64_t machine_index(const struct consensus *node)
 {

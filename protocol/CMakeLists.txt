@@ -98,7 +98,6 @@ add_room(protocol
         notes/audit_line.c
         notes/result_words.c
     DOOR
-        access_messages.h
         affected.h
         alert_messages.h
         answer_gaps.h
@@ -106,17 +105,13 @@ add_room(protocol
         answer_words.h
         note_list.h
         appliances.h
-        archiving.h
         case_left.h
         cases.h
-        cloud_check.h
-        cluster_key.h
         csv.h
         csv_reader.h
         ctim_casebook.h
         ctim_report.h
         ecs.h
-        entries.h
         json_write.h
         key_table.h
         link.h
@@ -124,24 +119,16 @@ add_room(protocol
         text_links.h
         mail_reader.h
         mail_report.h
-        m365_messages.h
-        mailbox_messages.h
         markdown.h
         method_table.h
         methods.h
         observable_table.h
         observables.h
-        directory_messages.h
-        deliveries.h
         delivery.h
         delivery_query.h
-        web_messages.h
         own_domains.h
-        host_messages.h
         setup_messages.h
         remedy.h
-        remedy_batch.h
-        mailbox_removal.h
         wave.h
         indicators.h
         password_rule.h
@@ -156,16 +143,11 @@ add_room(protocol
         record_outcome.h
         record_alias.h
         record_result.h
-        recovery.h
-        relay.h
-        resume_messages.h
         retention_messages.h
         import_messages.h
-        gap_messages.h
         roster.h
         rpc_failure.h
         rpc_frame.h
-        search_answers.h
         search_results.h
         search_terms.h
         sender_tag.h
@@ -176,4 +158,4 @@ add_room(protocol
         withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::JANSSON PkgConfig::UTF8PROC)
-add_schema(protocol)
+add_schema(protocol --public)

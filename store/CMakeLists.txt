@@ -163,10 +163,10 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h gap_commands.h gaps.h log_span.h
+    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h gaps.h log_span.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
-            tenant.h tenant_commands.h
+            tenant.h
             refusal.h values.h
             retention_class.h seal.h selection.h setup_view.h store.h transfer.h web_access.h widening.h
     USES    base

@@ -27,7 +27,7 @@ struct status store_action_of_request(struct store *store, struct arena *arena,
 }
 
 struct status store_actions(struct store *store, struct arena *arena, uint64_t before,
-                            size_t count_max, struct codec_list *out)
+                            size_t count_max, union list_of_action_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -35,7 +35,7 @@ struct status store_actions(struct store *store, struct arena *arena, uint64_t b
     uint64_t number = before != 0 && before <= last ? before - 1 : last;
     size_t count = number < count_max ? (size_t)number : count_max;
     struct action_view *rows = arena_try_alloc(arena, count, sizeof *rows);
-    *out = (struct codec_list){.items = rows};
+    *out = (union list_of_action_view){.items = rows};
     if (rows == NULL) {
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "read response actions"));
     }

@@ -19,7 +19,7 @@ struct status store_alert_counters(struct store *store, struct alert_counters *o
     return reader_end(&txn, store, true, "alerts");
 }
 
-struct status store_alerts(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_alerts(struct store *store, struct arena *arena, union list_of_alert_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -36,7 +36,7 @@ struct status store_alert(struct store *store, struct arena *arena, uint64_t num
     return reader_end(&txn, store, found, "alert");
 }
 
-struct status store_watches(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_watches(struct store *store, struct arena *arena, union list_of_watch_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -44,7 +44,8 @@ struct status store_watches(struct store *store, struct arena *arena, struct cod
     return reader_end(&txn, store, true, "watches");
 }
 
-struct status store_flushed_alerts(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_flushed_alerts(struct store *store, struct arena *arena,
+                                   union list_of_alert_view *out)
 {
     struct txn txn;
     struct head head;
@@ -53,38 +54,38 @@ struct status store_flushed_alerts(struct store *store, struct arena *arena, str
     return flushed_end(&txn, store);
 }
 
-static struct codec_list observables_of(struct txn *txn, const struct watch_view *watch)
+static union list_of_case_observable observables_of(struct txn *txn, const struct watch_view *watch)
 {
-    struct codec_list out = {0};
+    union list_of_case_observable out = {0};
     struct case_view casebook;
     if (watch->casebook != 0) {
         const bool is_open = case_row_get(txn, watch->casebook, &casebook) &&
                              casebook.closed_ms == 0 && !casebook.removing;
         return is_open ? casebook.observables : out;
     }
-    const struct codec_list indicators = watch_indicators_get(txn, watch->name);
+    const union list_of_observable indicators = watch_indicators_get(txn, watch->name);
     struct case_observable *all = arena_try_alloc(txn->arena, indicators.count, sizeof *all);
     if (all == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read a watch"));
         return out;
     }
     for (size_t i = 0; i < indicators.count; i++) {
-        all[i].observable = ((const struct observable *)indicators.items)[i];
+        all[i].observable = indicators.items[i];
     }
-    return (struct codec_list){all, indicators.count};
+    return (union list_of_case_observable){.items = all, .count = indicators.count};
 }
 
 struct status store_watched(struct store *store, struct arena *arena, struct codec_list *watches,
-                            struct codec_list *alerts)
+                            union list_of_alert_view *alerts)
 {
     struct txn txn;
     struct head head;
     flushed_begin(&txn, store, arena, &head);
     *alerts = alert_rows_all(&txn);
-    const struct codec_list rows = watch_rows_get(&txn);
+    const union list_of_watch_view rows = watch_rows_get(&txn);
     const bool has_space = page_begin(&txn, rows.count, sizeof(struct watched), watches);
     for (size_t i = 0; has_space && i < rows.count; i++) {
-        const struct watch_view *watch = (const struct watch_view *)rows.items + i;
+        const struct watch_view *watch = rows.items + i;
         ((struct watched *)watches->items)[watches->count++] =
             (struct watched){*watch, observables_of(&txn, watch)};
     }

@@ -3,15 +3,14 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "rows/appliance_row.h"
 #include "rows/record_store.h"
 #include "store/appliance.h"
 #include "store_state.h"
 
-#define MINUTE_MS UINT64_C(60000)
-
 /* A period that `from_ms` lies in counts in proportion. */
-static uint64_t sum_from(struct codec_list list, uint64_t from_ms, uint64_t period_ms)
+static uint64_t sum_from(union list_of_appliance_count list, uint64_t from_ms, uint64_t period_ms)
 {
     const struct appliance_count *counts = list.items;
     uint64_t sum = 0;
@@ -27,7 +26,7 @@ static uint64_t sum_from(struct codec_list list, uint64_t from_ms, uint64_t peri
 
 static struct appliance_view view_of(const struct appliance_row *row, uint64_t now_ms)
 {
-    uint64_t hour_ago_ms = now_ms > APPLIANCE_HOUR_MS ? now_ms - APPLIANCE_HOUR_MS : 0;
+    uint64_t hour_ago_ms = now_ms > HOUR_MS ? now_ms - HOUR_MS : 0;
     struct habit habit;
     habit_of_row(&row->habit, &habit);
     return (struct appliance_view){
@@ -38,9 +37,9 @@ static struct appliance_view view_of(const struct appliance_row *row, uint64_t n
         .last_arrival_ms = row->last_arrival_ms,
         .silent_at_ms = habit_silent_at_ms(&habit, row->last_arrival_ms),
         .records_last_hour = sum_from(row->records, hour_ago_ms, APPLIANCE_STEP_MS),
-        .lines = sum_from(row->lines, 0, APPLIANCE_HOUR_MS),
-        .lines_not_understood = sum_from(row->lines_not_understood, 0, APPLIANCE_HOUR_MS),
-        .misread = sum_from(row->misread, 0, APPLIANCE_HOUR_MS),
+        .lines = sum_from(row->lines, 0, HOUR_MS),
+        .lines_not_understood = sum_from(row->lines_not_understood, 0, HOUR_MS),
+        .misread = sum_from(row->misread, 0, HOUR_MS),
     };
 }
 
@@ -93,7 +92,7 @@ struct status store_misread_appliances(struct store *store, struct arena *arena,
     struct appliance_view *views = arena_alloc(arena, count, sizeof *views);
     *out = (struct codec_list){.items = views};
     for (size_t i = 0; i < count && !failed(txn.status); i++) {
-        if (sum_from(rows[i].misread, 0, APPLIANCE_HOUR_MS) > 0) {
+        if (sum_from(rows[i].misread, 0, HOUR_MS) > 0) {
             views[out->count++] = view_of(&rows[i], rows[i].last_arrival_ms);
         }
     }

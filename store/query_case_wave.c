@@ -70,7 +70,7 @@ struct status store_case_open_next(struct store *store, struct arena *arena, uin
 }
 
 struct status store_case_ticks(struct store *store, struct arena *arena, uint64_t id,
-                               struct codec_list *out)
+                               union list_of_case_tick_view *out)
 {
     struct txn txn;
     struct head head;
@@ -80,7 +80,7 @@ struct status store_case_ticks(struct store *store, struct arena *arena, uint64_
 }
 
 struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,
-                                 struct codec_list *out)
+                                 union list_of_action_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "rows/case_row.h"
 #include "rows/rows.h"
@@ -48,12 +49,12 @@ static bool is_among(const uint64_t *ids, size_t count, uint64_t id)
     return i < count;
 }
 
-static void list_cases(struct txn *txn, const struct case_filter *filter, struct codec_list *out,
-                       bool *more)
+static void list_cases(struct txn *txn, const struct case_filter *filter,
+                       union list_of_case_brief *out, bool *more)
 {
     struct listing listing = {
         .all = arena_try_alloc(txn->arena, STORE_CASES_MAX, sizeof *listing.all)};
-    const size_t other_count = sizeof filter->values / sizeof filter->values[0];
+    const size_t other_count = COUNT(filter->values);
     uint64_t *having =
         arena_try_alloc(txn->arena, (other_count + 1) * STORE_CASES_MAX, sizeof *having);
     const struct slice text = filter->text;
@@ -88,11 +89,12 @@ static void list_cases(struct txn *txn, const struct case_filter *filter, struct
 }
 
 struct status store_cases(struct store *store, struct arena *arena,
-                          const struct case_filter *filter, struct codec_list *out, bool *more)
+                          const struct case_filter *filter, union list_of_case_brief *out,
+                          bool *more)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
-    *out = (struct codec_list){0};
+    *out = (union list_of_case_brief){0};
     *more = false;
     list_cases(&txn, filter, out, more);
     return reader_end(&txn, store, true, "case");
@@ -202,7 +204,6 @@ struct status store_case_related(struct store *store, struct arena *arena,
                                  struct codec_list *out)
 {
     struct txn txn;
-    const struct case_observable *observables = of->observables.items;
     reader_begin(&txn, store, arena);
     *out = (struct codec_list){.items =
                                    arena_try_alloc(arena, count_max, sizeof(struct case_relative))};
@@ -210,7 +211,7 @@ struct status store_case_related(struct store *store, struct arena *arena,
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "find related cases"));
     }
     for (size_t i = 0; i < of->observables.count && out->count < count_max; i++) {
-        add_relatives(&txn, of->id, observables[i].observable.value, count_max, out);
+        add_relatives(&txn, of->id, of->observables.items[i].observable.value, count_max, out);
     }
     return reader_end(&txn, store, true, "case");
 }

@@ -130,9 +130,9 @@ static struct status read_one(struct store *store, struct arena *arena, enum tab
     return reader_end(&txn, store, found, codec->name);
 }
 
-struct status store_members(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_members(struct store *store, struct arena *arena, union list_of_member *out)
 {
-    return read_all(store, arena, TABLE_MEMBER, &member_codec, out);
+    return read_all(store, arena, TABLE_MEMBER, &member_codec, &out->any);
 }
 
 struct status store_member(struct store *store, struct arena *arena, uint64_t node_id,
@@ -142,9 +142,10 @@ struct status store_member(struct store *store, struct arena *arena, uint64_t no
     return read_one(store, arena, TABLE_MEMBER, u64_key(node_id, &key), &member_codec, out);
 }
 
-struct status store_join_tokens(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_join_tokens(struct store *store, struct arena *arena,
+                                union list_of_join_token_view *out)
 {
-    return read_all(store, arena, TABLE_JOIN_TOKEN, &join_token_view_codec, out);
+    return read_all(store, arena, TABLE_JOIN_TOKEN, &join_token_view_codec, &out->any);
 }
 
 struct status store_join_token(struct store *store, struct arena *arena, struct slice token_id,
@@ -168,9 +169,10 @@ struct status store_registration(struct store *store, struct arena *arena,
     return reader_end(&txn, store, true, "registration");
 }
 
-struct status store_credentials(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_credentials(struct store *store, struct arena *arena,
+                                union list_of_credential_view *out)
 {
-    return read_all(store, arena, TABLE_CREDENTIAL, &credential_view_codec, out);
+    return read_all(store, arena, TABLE_CREDENTIAL, &credential_view_codec, &out->any);
 }
 
 struct status store_credential(struct store *store, struct arena *arena, struct slice name,
@@ -179,7 +181,7 @@ struct status store_credential(struct store *store, struct arena *arena, struct 
     if (name.size > 0) {
         return read_one(store, arena, TABLE_CREDENTIAL, name, &credential_view_codec, out);
     }
-    struct codec_list all;
+    union list_of_credential_view all;
     struct status status = store_credentials(store, arena, &all);
     const struct credential_view *credential = all.items;
     for (size_t i = 0; !failed(status) && i < all.count; i++) {
@@ -191,9 +193,10 @@ struct status store_credential(struct store *store, struct arena *arena, struct 
     return failed(status) ? status : fail(STATUS_NOT_FOUND, "no credentials are selected");
 }
 
-struct status store_operators(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_operators(struct store *store, struct arena *arena,
+                              union list_of_operator_view *out)
 {
-    return read_all(store, arena, TABLE_OPERATOR, &operator_view_codec, out);
+    return read_all(store, arena, TABLE_OPERATOR, &operator_view_codec, &out->any);
 }
 
 struct status store_operator(struct store *store, struct arena *arena, struct slice name,
@@ -205,7 +208,7 @@ struct status store_operator(struct store *store, struct arena *arena, struct sl
 struct status store_operator_by_fingerprint(struct store *store, struct arena *arena,
                                             struct slice fingerprint, struct operator_view *out)
 {
-    struct codec_list all;
+    union list_of_operator_view all;
     struct status status = store_operators(store, arena, &all);
     const struct operator_view *found = all.items;
     for (size_t i = 0; !failed(status) && i < all.count; i++) {

@@ -126,7 +126,7 @@ struct status store_compress_blocks(struct codec_list chosen, struct arena *aren
             return status;
         }
     }
-    out->blocks = (struct codec_list){.items = blocks, .count = chosen.count};
+    out->blocks = (union list_of_compressed_block){.items = blocks, .count = chosen.count};
     return OK;
 }
 

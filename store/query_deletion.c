@@ -35,14 +35,14 @@ struct status store_misdated(struct store *store, struct arena *arena, struct mi
 }
 
 struct status store_deletion_log(struct store *store, struct arena *arena, uint64_t before,
-                                 size_t count_max, struct codec_list *out)
+                                 size_t count_max, union list_of_deletion_line *out)
 {
     struct deletion_view row;
     struct txn txn;
     reader_begin(&txn, store, arena);
     deletion_row_get(&txn, &row);
     uint64_t number = before == 0 || before > row.last_line ? row.last_line : before - 1;
-    if (page_begin(&txn, page_count(count_max), sizeof(struct deletion_line), out)) {
+    if (page_begin(&txn, page_count(count_max), sizeof(struct deletion_line), &out->any)) {
         struct deletion_line *lines = out->items;
         while (out->count < page_count(count_max) && number > 0 &&
                deletion_line_get(&txn, number--, &lines[out->count])) {
@@ -356,8 +356,8 @@ static int compare_sequences(const void *one, const void *other)
 }
 
 /* The records that stay in the block of this one. None if it is plain, or not the first that its block loses. */
-static void find_kept(struct txn *txn, const struct codec_list *deleted, uint64_t sequence,
-                      struct block_records *out)
+static void find_kept(struct txn *txn, const union list_of_deleted_record *deleted,
+                      uint64_t sequence, struct block_records *out)
 {
     const uint64_t first = block_table_place(txn, sequence).block;
     const struct record_block *block = first == 0 ? NULL : block_table_read(txn, first, false);
@@ -407,9 +407,9 @@ struct status store_delete_blocks(struct store *store, struct arena *arena,
               compare_sequences);
     }
     flushed_begin(&txn, store, arena, &head);
-    const bool fits =
-        page_begin(&txn, DELETION_BLOCKS_MAX, sizeof(struct compressed_block), &command->blocks) &&
-        add_blocks(&txn, command);
+    const bool fits = page_begin(&txn, DELETION_BLOCKS_MAX, sizeof(struct compressed_block),
+                                 &command->blocks.any) &&
+                      add_blocks(&txn, command);
     const struct status status = flushed_end(&txn, store);
     if (!failed(status) && !fits) {
         return fail(STATUS_FULL, "the records lie in too many blocks for one command");

@@ -32,7 +32,7 @@ struct status store_undone_last_ms(struct store *store, struct arena *arena, uin
 }
 
 struct status store_refused(struct store *store, struct arena *arena, bool is_web,
-                            struct codec_list *out)
+                            union list_of_refused_period *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -41,7 +41,7 @@ struct status store_refused(struct store *store, struct arena *arena, bool is_we
 }
 
 struct status store_refused_flushed(struct store *store, struct arena *arena, bool is_web,
-                                    struct codec_list *out)
+                                    union list_of_refused_period *out)
 {
     struct head head;
     struct txn txn;
@@ -51,7 +51,7 @@ struct status store_refused_flushed(struct store *store, struct arena *arena, bo
 }
 
 struct status store_import_spans(struct store *store, struct arena *arena, struct slice run,
-                                 struct slice serial, struct codec_list *out)
+                                 struct slice serial, union list_of_import_span *out)
 {
     struct head head;
     struct txn txn;
@@ -59,11 +59,11 @@ struct status store_import_spans(struct store *store, struct arena *arena, struc
     const uint64_t last = import_row_last(&txn);
     const size_t count = MIN(last, IMPORT_SPANS_MAX);
     struct import_span span;
-    const bool has_room = page_begin(&txn, count, sizeof span, out);
+    const bool has_room = page_begin(&txn, count, sizeof span, &out->any);
     for (size_t back = count; has_room && back-- > 0 && import_row_get(&txn, last - back, &span);) {
         if ((run.size == 0 || (span.record_count > 0 && slice_equal(span.run, run))) &&
             (serial.size == 0 || slice_equal(span.serial, serial))) {
-            ((struct import_span *)out->items)[out->count++] = span;
+            out->items[out->count++] = span;
         }
     }
     return flushed_end(&txn, store);

@@ -10,14 +10,14 @@
 #include "store_state.h"
 
 struct leftover_pack {
-    struct codec_list leftovers;
+    union list_of_registration_leftover leftovers;
 };
 
 static const struct codec_field pack_fields[] = {LEFTOVERS_FIELD(struct leftover_pack, 1)};
 static const struct codec pack_codec = CODEC(struct leftover_pack, "leftovers", pack_fields);
 
 /* A look at an appliance replaces what was only supposed. */
-static void add_seen(struct txn *txn, struct codec_list *known, uint64_t now_ms)
+static void add_seen(struct txn *txn, union list_of_registration_leftover *known, uint64_t now_ms)
 {
     struct entries_view view;
     (void)entry_row_get(txn, &view);
@@ -34,11 +34,11 @@ static void add_seen(struct txn *txn, struct codec_list *known, uint64_t now_ms)
     }
 }
 
-static struct codec_list list_known(struct txn *txn, uint64_t now_ms)
+static union list_of_registration_leftover list_known(struct txn *txn, uint64_t now_ms)
 {
     struct registration_view registration;
     registration_row_get(txn, &registration);
-    struct codec_list known = registration.leftovers;
+    union list_of_registration_leftover known = registration.leftovers;
     add_seen(txn, &known, now_ms);
     /* A device of the test protocol is found by asking the cloud. */
     if (registration_exists(&registration) &&
@@ -65,7 +65,7 @@ struct status store_leftovers_pack(struct store *store, struct slice serial, uin
     struct txn txn;
     reader_begin(&txn, store, &arena);
     (void)cluster_row_get(&txn, &cluster);
-    const struct codec_list known = list_known(&txn, now_ms);
+    const union list_of_registration_leftover known = list_known(&txn, now_ms);
     struct status status = reader_end(&txn, store, true, "leftovers");
     struct registration_leftover *all = known.items;
     struct leftover_pack pack = {.leftovers.items = all};
@@ -85,7 +85,7 @@ struct status store_leftovers_pack(struct store *store, struct slice serial, uin
 }
 
 struct status store_leftovers_unpack(struct slice packed, struct arena *arena,
-                                     struct codec_list *out)
+                                     union list_of_registration_leftover *out)
 {
     struct leftover_pack pack = {0};
     const struct status status =
@@ -95,7 +95,7 @@ struct status store_leftovers_unpack(struct slice packed, struct arena *arena,
 }
 
 struct status store_leftovers_filter(struct store *store, struct arena *arena,
-                                     struct codec_list *leftovers)
+                                     union list_of_registration_leftover *leftovers)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);

@@ -6,6 +6,7 @@
 #include "query_records.h"
 
 #include "apply/apply.h"
+#include "base/units.h"
 #include "rows/rows.h"
 #include "search/inventory.h"
 #include "store/store.h"
@@ -134,7 +135,7 @@ struct status store_calls(struct store *store, struct arena *arena, uint64_t now
     const struct calls_minute *counts = row.counts.items;
     *out = (struct calls_view){.limit = row.limit};
     for (size_t i = 0; i < row.counts.count; i++) {
-        if (calls_minute_counts(counts[i].minute, now_ms / CALLS_MINUTE_MS)) {
+        if (calls_minute_counts(counts[i].minute, now_ms / MINUTE_MS)) {
             out->last_hour += counts[i].count;
         }
     }

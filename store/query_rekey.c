@@ -68,7 +68,7 @@ bool store_is_reindexing(struct store *store)
 }
 
 /* The values borrow from a copy of the row in the transaction's arena. */
-static struct codec_list copy_keys(struct txn *txn, const struct record_row *row)
+static union list_of_index_key copy_keys(struct txn *txn, const struct record_row *row)
 {
     struct packed_keys packed = {.left = arena_try_copy(txn->arena, row->keys.left),
                                  .text = arena_try_copy(txn->arena, row->keys.text)};
@@ -76,12 +76,12 @@ static struct codec_list copy_keys(struct txn *txn, const struct record_row *row
     size_t count = 0;
     if (keys == NULL || packed.left.data == NULL || packed.text.data == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read a record"));
-        return (struct codec_list){0};
+        return (union list_of_index_key){0};
     }
     while (count < row->key_count && packed_keys_next(&packed, &keys[count])) {
         count++;
     }
-    return (struct codec_list){.items = keys, .count = count};
+    return (union list_of_index_key){.items = keys, .count = count};
 }
 
 /* Returns about how many bytes were read. */

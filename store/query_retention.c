@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "search/inventory.h"
@@ -47,7 +48,7 @@ static void find_rate(const struct inventory_total *total, uint64_t now_ms, doub
     for (unsigned i = 0; i < INVENTORY_DAYS; i++) {
         const struct inventory_day *day = &total->days[i];
         if (day->count == 0 || day->first_ms > now_ms ||
-            day->first_ms / RETENTION_DAY_MS + RATE_DAYS < now_ms / RETENTION_DAY_MS) {
+            day->first_ms / DAY_MS + RATE_DAYS < now_ms / DAY_MS) {
             continue;
         }
         sum.first_ms = day->first_ms < sum.first_ms ? day->first_ms : sum.first_ms;
@@ -57,7 +58,7 @@ static void find_rate(const struct inventory_total *total, uint64_t now_ms, doub
             out->busiest_day_count = day->count;
         }
     }
-    const double days = (double)(now_ms - sum.first_ms) / (double)RETENTION_DAY_MS;
+    const double days = (double)(now_ms - sum.first_ms) / (double)DAY_MS;
     if (days >= 1) {
         out->daily_count = (uint64_t)((double)sum.count / days) + 1;
         out->daily_size = (uint64_t)((double)sum.size * scale / days) + 1;

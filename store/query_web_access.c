@@ -7,7 +7,8 @@
 #include "store/command.h"
 #include "store_state.h"
 
-struct status store_api_tokens(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_api_tokens(struct store *store, struct arena *arena,
+                               union list_of_api_token_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -15,7 +16,8 @@ struct status store_api_tokens(struct store *store, struct arena *arena, struct 
     return reader_end(&txn, store, true, "API tokens");
 }
 
-struct status store_revoked_tokens(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_revoked_tokens(struct store *store, struct arena *arena,
+                                   union list_of_api_token_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -44,7 +46,7 @@ struct status store_web_note(struct store *store, struct arena *arena, uint64_t 
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
-    const struct codec_list notes = web_notes_get(&txn);
+    const union list_of_web_note_view notes = web_notes_get(&txn);
     const struct web_note_view *all = notes.items;
     *out = (struct web_note_view){0};
     for (size_t i = 0; i < notes.count; i++) {
@@ -72,7 +74,7 @@ struct status store_web_certificates(struct store *store, struct arena *arena, u
         return fail(STATUS_NO_MEMORY, "list certificates");
     }
     reader_begin(&txn, store, arena);
-    const struct codec_list notes = web_notes_get(&txn);
+    const union list_of_web_note_view notes = web_notes_get(&txn);
     const struct web_note_view *all = notes.items;
     for (size_t i = 0; i < notes.count; i++) {
         struct member member;

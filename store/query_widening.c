@@ -7,7 +7,7 @@
 #include "store/widening.h"
 #include "store_state.h"
 
-struct status store_widenings(struct store *store, struct arena *arena, struct codec_list *out)
+struct status store_widenings(struct store *store, struct arena *arena, union list_of_widening *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "rows/record_store.h"
 #include "search/value_table.h"
 #include "selection_private.h"
@@ -59,7 +60,7 @@ struct top_values selection_sum(struct selection *selection, uint64_t *set,
 {
     struct summing summing = {selection, question, {.seed = selection->seed}, false};
     const uint64_t *parts[] = {question.first, set};
-    for (size_t part = 0; part < sizeof parts / sizeof parts[0]; part++) {
+    for (size_t part = 0; part < COUNT(parts); part++) {
         for (size_t i = selection->segment_count; i-- > 0 && !failed(selection->status);) {
             add_segment(&summing, i, set, parts[part]);
         }

@@ -19,6 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/fault.h"
 #include "base/file.h"
 
@@ -38,7 +39,7 @@ static const int crashes[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
 
 static bool is_crash(int number)
 {
-    for (size_t i = 0; i < sizeof crashes / sizeof crashes[0]; i++) {
+    for (size_t i = 0; i < COUNT(crashes); i++) {
         if (crashes[i] == number) {
             return true;
         }
@@ -62,7 +63,7 @@ _Noreturn static void be_child(const struct store_options *options, bool glance,
     const struct rlimit processor = {.rlim_cur = limit_s, .rlim_max = limit_s + 1};
     (void)setrlimit(RLIMIT_CPU, &processor);
     (void)signal(SIGXCPU, SIG_DFL);
-    for (size_t i = 0; i < sizeof crashes / sizeof crashes[0]; i++) {
+    for (size_t i = 0; i < COUNT(crashes); i++) {
         (void)signal(crashes[i], SIG_DFL);
     }
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -105,7 +105,6 @@ function readField(schema, place, text, message) {
   if (member) {
     const number = tag === '-' ? 0 : Number(tag);
     message.fields.push({ ...place, member, name: name ?? member, tag: number, isOptional: Boolean(optional), type });
-    Object.assign(message.fields.at(-1), { isAny: type.startsWith('any_'), type: type.replace(/^any_/, '') });
   }
 }
 

@@ -57,7 +57,7 @@ function typeInC({ kind, of }) {
 }
 
 /**
- * The other headers that define what a subject's fields hold, and the constants of their words.
+ * The other headers that define what a subject's fields hold, their words, and what its constants use.
  * @type {(subject: string) => string[]}
  */
 function includesOf(subject) {
@@ -66,7 +66,10 @@ function includesOf(subject) {
     const home = of ? schema.messages.get(of.struct) : words;
     return of?.header ?? (home ? headerOf(home.subject) : []);
   });
-  return [...new Set(['base/codec.h', ...headers])].filter(header => header !== headerOf(subject)).sort();
+  const names = schema.constants.filter(one => one.subject === subject).flatMap(one => one.value.split(/\W+/));
+  const used = schema.constants.filter(one => names.includes(one.name)).map(one => headerOf(one.subject));
+  const all = new Set(['base/codec.h', 'base/units.h', ...headers, ...used]);
+  return [...all].filter(header => header !== headerOf(subject)).sort();
 }
 
 /**
@@ -86,7 +89,7 @@ function checkIncludes(subject, path) {
 
 /** @type {(message: Message) => string[]} */
 function structInC({ name, struct, fields }) {
-  const members = fields.map(field => `    ${field.isAny ? 'struct codec_list' : typeInC(shapeOfField(field))} ${field.member};`);
+  const members = fields.map(field => `    ${typeInC(shapeOfField(field))} ${field.member};`);
   const definition = [`struct ${name} {`, ...members, '};', `CODEC_LIST_OF(list_of_${name}, struct ${name});`];
   return [...(struct === name ? definition : []), `extern const struct codec ${name}_codec;`];
 }

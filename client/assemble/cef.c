@@ -8,6 +8,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "line_log.h"
 
 #include <ctype.h>
@@ -80,7 +81,7 @@ static struct slice plain(struct cef *cef, struct slice value)
 static struct slice known(struct slice value)
 {
     static const char *const nothing[] = {"unknown", "None", "N/A", "NOT_EVALUATED"};
-    for (size_t i = 0; i < sizeof(nothing) / sizeof(nothing[0]); i++) {
+    for (size_t i = 0; i < COUNT(nothing); i++) {
         if (slice_is(value, nothing[i])) {
             return (struct slice){0};
         }
@@ -332,7 +333,7 @@ static void add_verdicts(struct cef *cef)
         {"ESADMARCVerdict", "DMARC", false},
     };
     static const char *const results[] = {"Verdict", "Result", "Status", NULL};
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         char text[MESSAGE_TEXT_SIZE_MAX + 1];
         struct slice verdict = slice_cut(known(cef_value(&cef->line, rows[i].key, NULL)), 128);
         if (verdict.size > 0) {
@@ -350,7 +351,7 @@ static void add_verdicts(struct cef *cef)
         bool is_missed =
             (slice_is(field->value, "POSITIVE") || slice_is(field->value, "MALICIOUS")) &&
             scan_mentions_any(field->key, results);
-        for (size_t k = 0; is_missed && k < sizeof(rows) / sizeof(rows[0]); k++) {
+        for (size_t k = 0; is_missed && k < COUNT(rows); k++) {
             is_missed = !slice_is(field->key, rows[k].key);
         }
         if (is_missed) {
@@ -460,7 +461,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
     }
     /* A line may be cut in the middle of the word. */
     bool is_known = known(act).size == 0 || is_start_of(act, "DELIVERED");
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         is_known |= is_start_of(act, rows[i].act);
         if (slice_is_caseless(act, rows[i].act)) {
             enum mail_event_kind kind =

@@ -269,7 +269,7 @@ static void take_relation(struct mail_draft *draft, const struct mail_fact *fact
     size_t row = 0;
     while (relation_rows[row].kind != fact->kind) {
         row++;
-        assert(row < sizeof(relation_rows) / sizeof(relation_rows[0]));
+        assert(row < COUNT(relation_rows));
     }
     draft->record.started = draft->record.started || relation_rows[row].is_beginning;
     if (fact->kind == MAIL_SPLIT) {
@@ -723,7 +723,8 @@ static void finish(struct mail_draft *draft, const struct mail_facts *facts)
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
     /* A bounce or a notice is not addressed to the aliases of the mail that it is about. */
-    if (record->relations.count > 0 && !slice_is(draft->relations[0].relation, "generated_from")) {
+    if (record->relations.count > 0 &&
+        !slice_is(draft->relations[0].relation, RELATION_KIND_GENERATED_FROM)) {
         message_aliases_inherit(record, draft->inherited_aliases, &draft->arena);
     }
     record->removals =

@@ -11,6 +11,8 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
+#include "base/units.h"
 #include "inner_files.h"
 #include "mail_memory.h"
 #include "parse/line_cuts.h"
@@ -24,7 +26,7 @@
 #define BEGINNING_MAX_MS 600000U
 
 /* After so long a silence, a scanner's line may be about another message with the MID. */
-#define SCAN_PAUSE_MAX_MS 86400000U
+#define SCAN_PAUSE_MAX_MS DAY_MS
 
 /* A host's first line without a year is taken to follow the line before it, if it then lies so near. */
 #define SAME_LOG_MAX_MS UINT64_C(604800000)
@@ -1083,7 +1085,7 @@ uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
 {
     const uint64_t needed[] = {logs->reader.line_start, mail_memory_position(&logs->memory)};
     uint64_t lowest = unsafe_position;
-    for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
+    for (size_t i = 0; i < COUNT(needed); i++) {
         lowest = needed[i] < lowest ? needed[i] : lowest;
     }
     mail_appliances_at(&logs->memory.appliances, lowest, out);

@@ -5,14 +5,14 @@
  */
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "mail_logs.h"
 #include "parse/time_zone.h"
 
-#define DAY_MS INT64_C(86400000)
 #define QUARTER_MS INT64_C(900000)
-#define NEAR_MS (180 * (uint64_t)DAY_MS)        /* No other year can be nearer than this. */
+#define NEAR_MS (180 * DAY_MS)                  /* No other year can be nearer than this. */
 #define PLAUSIBLE_MIN_MS UINT64_C(883612800000) /* 1998: no such appliance is older. */
-#define PLAUSIBLE_LEAD_MS (7 * (uint64_t)DAY_MS)
+#define PLAUSIBLE_LEAD_MS (7 * DAY_MS)
 #define YEARLESS_START_MS INT64_C(946684800000) /* 2000, see mail_time_kind. */
 
 /* A measurement or the log's own word counts; else the rules of the time zone, which change by quarters of an hour at
@@ -42,17 +42,18 @@ static bool local_to_utc(struct mail_logs_context *context, int64_t local_ms,
 
 static int64_t year_start_ms(uint64_t year)
 {
-    return clock_days_from_civil((int64_t)year, 1, 1) * DAY_MS;
+    return clock_days_from_civil((int64_t)year, 1, 1) * (int64_t)DAY_MS;
 }
 
 /* The day of the year 2000 moves to another year; 29 February becomes 1 March where there is none,
  * by the arithmetic alone, and every later day must not move with it. */
 static int64_t in_year(int64_t yearless_ms, uint64_t year)
 {
-    const int64_t march_ms = INT64_C(60) * DAY_MS; /* Of a leap year, from its beginning. */
+    const int64_t march_ms =
+        INT64_C(60) * (int64_t)DAY_MS; /* Of a leap year, from its beginning. */
     int64_t since_ms = yearless_ms - YEARLESS_START_MS;
     bool leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    return year_start_ms(year) + since_ms - (!leap && since_ms >= march_ms ? DAY_MS : 0);
+    return year_start_ms(year) + since_ms - (!leap && since_ms >= march_ms ? (int64_t)DAY_MS : 0);
 }
 
 static bool resolve_yearless(int64_t yearless_ms, struct mail_logs_context *context,
@@ -132,7 +133,7 @@ bool mail_time_accept(struct mail_appliance *appliance, uint64_t *at_ms)
     bool is_right = is_plausible(appliance, logged_ms);
     if (!is_right && appliance->has_time && is_plausible(appliance, appliance->now_ms)) {
         bool goes_on = appliance->wrong_ms != 0 && logged_ms >= appliance->wrong_ms &&
-                       logged_ms - appliance->wrong_ms < (uint64_t)DAY_MS;
+                       logged_ms - appliance->wrong_ms < DAY_MS;
         *at_ms = appliance->now_ms + (goes_on ? logged_ms - appliance->wrong_ms : 0);
     }
     appliance->wrong_ms = is_right ? 0 : logged_ms;

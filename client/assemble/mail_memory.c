@@ -9,9 +9,8 @@
 
 #include "base/alloc.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "protocol/roster.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 /* If appliances take turns, none is awaited after so much progress; one whose clock is far ahead
  * becomes idle only then. */
@@ -61,10 +60,9 @@ static uint64_t revision_of(const struct message *message, const struct message_
 {
     uint64_t revision = message->last_ms + (message->mid == 0 ? message->icid % 1000 : 0);
     if (record->supplement) {
-        const struct slice *verdicts = record->verdicts.items;
         size_t count = record->verdicts.count;
-        revision =
-            mail_supplement_revision(count > 0 ? verdicts[count - 1] : slice_of(""), revision);
+        revision = mail_supplement_revision(
+            count > 0 ? record->verdicts.items[count - 1] : slice_of(""), revision);
     }
     return revision > message->revision_min ? revision : message->revision_min;
 }

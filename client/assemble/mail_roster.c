@@ -22,8 +22,9 @@ void mail_roster_note(struct mail_draft *draft, uint64_t rid, const struct messa
 void mail_roster_finish(struct mail_draft *draft)
 {
     struct message_record *record = &draft->record;
-    const struct codec_list noted = {.items = draft->noted.data,
-                                     .count = draft->noted.size / sizeof(struct message_outcome)};
+    const union list_of_message_outcome noted = {.items = (void *)draft->noted.data,
+                                                 .count = draft->noted.size /
+                                                          sizeof(struct message_outcome)};
     if (!draft->is_large) {
         return;
     }

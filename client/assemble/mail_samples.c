@@ -11,6 +11,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/crc32c.h"
 #include "base/text.h"
 
@@ -73,7 +74,7 @@ static const char *const vocabulary['z' - 'a' + 1] = {
 static bool is_in_vocabulary(struct slice word)
 {
     static const char *const endings[] = {"", "s", "d", "ed", "ing"};
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+    for (size_t i = 0; i < COUNT(endings); i++) {
         const size_t size = word.size - strlen(endings[i]);
         char key[WORD_SIZE_MAX + 3] = " ";
         if (!slice_ends_caseless(word, endings[i]) || size > WORD_SIZE_MAX || (i > 0 && size < 2)) {

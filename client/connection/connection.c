@@ -25,6 +25,7 @@
 #include "base/clock.h"
 #include "base/secret.h"
 #include "base/skim.h"
+#include "base/units.h"
 #include "known_nodes.h"
 #include "protocol/methods.h"
 #include "protocol/rpc_failure.h"
@@ -250,7 +251,7 @@ static void drop_reply(struct connection *connection)
 }
 
 /* A node checks a whole backup before it answers, which can outlast the longest deadline of a request. */
-#define RESTORE_CHECK_MS 3600000U
+#define RESTORE_CHECK_MS HOUR_MS
 
 static uint64_t deadline_of(const struct rpc_options *options)
 {

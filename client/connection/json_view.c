@@ -8,6 +8,7 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/text.h"
@@ -16,7 +17,7 @@ enum json_view_number json_view_number_of(const char *field_name)
 {
     static const char *const spans[] = {"age_ms", "uptime_ms", "deadline_ms", "heard_ms_ago",
                                         "took_ms"};
-    for (size_t i = 0; i < sizeof(spans) / sizeof(spans[0]); i++) {
+    for (size_t i = 0; i < COUNT(spans); i++) {
         if (strcmp(field_name, spans[i]) == 0) {
             return JSON_VIEW_SPAN;
         }

@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/typed_text.h"
 #include "catalogue/imports.h"
@@ -301,7 +302,7 @@ static struct status load_files(const struct connection_options *options, SSL_CT
     }
     const char *ca_path = options->ca_path != NULL ? options->ca_path : options->certificate_path;
     const char *paths[] = {ca_path, options->certificate_path, options->key_path};
-    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+    for (size_t i = 0; i < COUNT(paths); i++) {
         struct status status = check_text(paths[i]);
         if (failed(status)) {
             return status;

@@ -75,8 +75,8 @@ static enum testimony read_answer(struct slice bytes)
     }
     enum testimony testimony = TESTIMONY_NONE;
     if (!failed(codec_decode(&rpc_standing_codec, CODEC_NAMES, frame.result, &arena, &answer))) {
-        bool member = slice_equal(answer.standing, slice_of("member")) ||
-                      slice_equal(answer.standing, slice_of("leaving"));
+        bool member = slice_equal(answer.standing, slice_of(KNOWN_STANDING_MEMBER)) ||
+                      slice_equal(answer.standing, slice_of(KNOWN_STANDING_LEAVING));
         testimony = member ? TESTIMONY_MEMBER : TESTIMONY_GONE;
     }
     arena_release(&arena);

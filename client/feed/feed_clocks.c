@@ -9,13 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/units.h"
 #include "parse/text_scan.h"
 #include "parse/time_zone.h"
 
-#define MINUTE_MS INT64_C(60000)
-#define QUARTER_MS (15 * MINUTE_MS)
-#define HOUR_MS (60 * MINUTE_MS)
-#define OFFSET_MAX_MS (14 * HOUR_MS) /* No zone is further from UTC. */
+#define QUARTER_MS (15 * (int64_t)MINUTE_MS)
+#define OFFSET_MAX_MS (14 * (int64_t)HOUR_MS) /* No zone is further from UTC. */
 /* A backlog would have to keep the clock's pace within 5 %. Times have whole seconds. */
 #define STEADY_MS 60000U
 #define DRIFT_MAX_MS 3000
@@ -47,7 +46,7 @@ static int64_t nearest_quarter(int64_t lead_ms)
 
 static bool is_whole_quarters(int64_t distance_ms)
 {
-    return llabs(distance_ms - nearest_quarter(distance_ms)) <= MINUTE_MS;
+    return llabs(distance_ms - nearest_quarter(distance_ms)) <= (int64_t)MINUTE_MS;
 }
 
 static void add_offset(struct feed_clock *clock, uint64_t since_ms, int64_t offset_ms)
@@ -84,7 +83,7 @@ static bool may_be_offset(const struct feed_clock *clock, bool has_fallen, bool 
         return is_whole_quarters(fall_ms) || is_whole_quarters(clock->lead_ms);
     }
     /* The clocks have gone back during a backlog. */
-    return is_steady && llabs(fall_ms - HOUR_MS) <= MINUTE_MS;
+    return is_steady && llabs(fall_ms - (int64_t)HOUR_MS) <= (int64_t)MINUTE_MS;
 }
 
 void feed_clocks_note(struct feed_clocks *clocks, struct feed_clock *clock, uint64_t shown_ms,
@@ -97,7 +96,8 @@ void feed_clocks_note(struct feed_clocks *clocks, struct feed_clock *clock, uint
     const int64_t lead_ms = (int64_t)shown_ms - (int64_t)arrival_ms;
     const bool is_in_own_zone =
         clock->count == 0 && clock->lead_since_ms == 0 &&
-        llabs(lead_ms - 1000 * time_zone_offset(NULL, (int64_t)shown_ms, NULL, 0)) <= MINUTE_MS;
+        llabs(lead_ms - 1000 * time_zone_offset(NULL, (int64_t)shown_ms, NULL, 0)) <=
+            (int64_t)MINUTE_MS;
     const bool has_fallen = lead_ms < clock->lead_ms - QUARTER_MS / 2;
     const bool is_steady = follow_lead(clock, lead_ms, has_fallen);
     const int64_t offset_ms = nearest_quarter(clock->lead_ms);
@@ -134,7 +134,7 @@ void feed_clocks_write(const struct feed_clocks *clocks, struct buffer *out)
         for (size_t k = clock->count; k > 0; k--) {
             buffer_print(out, "offset\t%s\t%" PRIu64 "\t%" PRId64 "\n", clock->serial,
                          clock->offsets[k - 1].since_ms,
-                         clock->offsets[k - 1].offset_ms / MINUTE_MS);
+                         clock->offsets[k - 1].offset_ms / (int64_t)MINUTE_MS);
         }
     }
 }
@@ -150,9 +150,9 @@ void feed_clocks_read(struct feed_clocks *clocks, struct slice line)
         return;
     }
     const int64_t sign = slice_skip(&line, "-") ? -1 : 1;
-    if (scan_number(&line, OFFSET_MAX_MS / MINUTE_MS, &minutes)) {
+    if (scan_number(&line, OFFSET_MAX_MS / (int64_t)MINUTE_MS, &minutes)) {
         struct feed_clock *clock = feed_clocks_get(clocks, serial);
-        add_offset(clock, since_ms, sign * (int64_t)minutes * MINUTE_MS);
+        add_offset(clock, since_ms, sign * (int64_t)minutes * (int64_t)MINUTE_MS);
         clock->lead_ms = clock->usual_ms = clock->offsets[0].offset_ms;
         clock->noted_ms = since_ms;
     }

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "parse/syslog.h"
 #include "protocol/methods.h"
 
@@ -21,7 +22,7 @@
 /* Cut lines that are further apart are two gaps. */
 #define CUT_STEP_MAX_MS 600000
 /* An appliance that has sent nothing for so long has no share in a loss. */
-#define ABSENCE_MAX_MS (7 * UINT64_C(86400000))
+#define ABSENCE_MAX_MS (7 * DAY_MS)
 
 static const char *const reason_names[FEED_GAP_REASON_COUNT] = {
     [FEED_GAP_UNCLEAN_END] = LOSS_REASON_UNCLEAN_END,

@@ -1,5 +1,5 @@
 /*
- * Which periods of its log a feed lacks, and which it has whole. protocol/gap_messages.h has the rules.
+ * Which periods of its log a feed lacks, and which it has whole. protocol/schema/gaps.schema has the rules.
  *
  * The feed learns of a loss at its place in the stream: from a hole in a followed log, from a mark in the spool, or from a
  * cut line. Only the lines around that place tell the appliance's time. So each appliance has the time of its last line,
@@ -20,7 +20,8 @@
 
 #include "assemble/mail_logs.h"
 #include "feed_link.h"
-#include "protocol/gap_messages.h"
+#include "protocol/protocol.h"
+#include "protocol/schema/gaps.h"
 #include "syslog_losses.h"
 
 #define FEED_GAPS_MAX RPC_GAPS_REPORTED_MAX

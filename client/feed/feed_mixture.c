@@ -7,11 +7,12 @@
 
 #include <stdio.h>
 
+#include "base/units.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
 
 #define FALLS_MIN 3
-#define FALLS_SPAN_MS UINT64_C(86400000)
+#define FALLS_SPAN_MS DAY_MS
 #define WHOLE_SIZE (UINT64_C(256) << 10) /* The beginning of the input is looked at whole. */
 #define TWIN_SPAN_MS 60000
 #define SAMPLE_SHARE 100

@@ -10,10 +10,11 @@
 #ifndef FEED_OLD_H
 #define FEED_OLD_H
 
+#include "base/units.h"
 #include "protocol/protocol.h"
 
 /* Newer lines are live traffic, even if it is read once a day: for it, a limit makes room as a matter of course. */
-#define FEED_OLD_MS (2 * UINT64_C(86400000))
+#define FEED_OLD_MS (2 * DAY_MS)
 
 struct feed_old_tally {
     uint64_t count;

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "feed_batch.h"
 #include "feed_senders.h"
 #include "parse/access_w3c.h"
@@ -20,7 +21,7 @@
 #include "parse/time_zone.h"
 
 /* A time without a year is put within half a year of this age: in the past, or at most a week ahead. */
-#define YEARLESS_AGE_MS (UINT64_C(176) * 86400000)
+#define YEARLESS_AGE_MS (176 * DAY_MS)
 
 #define EXIT_USAGE 2
 #define ZONE_NAME_SIZE_MAX 80 /* More than any zone has. */

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/units.h"
+
 #define QUARTER_MS INT64_C(900000)
 #define QUARTERS_MIN 2   /* Less is more likely a wrong clock. */
 #define QUARTERS_MAX 104 /* From UTC-12 to UTC+14. */
@@ -16,7 +18,7 @@
 #define DRIFT_MAX_MS 15000
 #define STEADY_MS 300000U
 #define STEADY_COUNT 4
-#define SILENCE_MAX_MS 86400000U /* The appliance may be gone by then. */
+#define SILENCE_MAX_MS DAY_MS /* The appliance may be gone by then. */
 
 /* NULL if there is no room. */
 static struct feed_shift *find_shift(struct feed_shifts *shifts, const char *serial)

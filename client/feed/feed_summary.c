@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 struct row {
     const char *name;  /* In JSON. */
     const char *title; /* In the table. */
@@ -64,8 +66,8 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"others", "Files of other formats, skipped", summary->ignores_others ? 0 : files->others,
          true},
     };
-    _Static_assert(sizeof(all) / sizeof(all[0]) <= ROWS_MAX, "each row has room");
-    size_t count = sizeof(all) / sizeof(all[0]);
+    _Static_assert(COUNT(all) <= ROWS_MAX, "each row has room");
+    size_t count = COUNT(all);
     for (size_t i = 0; i < count; i++) {
         rows[i] = all[i];
     }

@@ -9,10 +9,11 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "parse/line_kind.h"
 #include "parse/syslog.h"
 
-#define REPORTED_MS UINT64_C(86400000)
+#define REPORTED_MS DAY_MS
 
 static struct feed_unread_host *find_host(struct feed_unread *unread, struct slice name)
 {

@@ -20,13 +20,14 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/units.h"
 #include "parse/text_scan.h"
 
 #define MARK "#mark"
 #define LINE_SIZE 105 /* Five numbers of 20 digits, each with a blank or line end. */
 #define STOP_LINE_SIZE (SYSLOG_UDP_HOSTS_SIZE_MAX + 22)
 /* For so long, releases before 0.7.0 kept counts that they had reported. */
-#define OLD_COUNTS_MS UINT64_C(3600000)
+#define OLD_COUNTS_MS HOUR_MS
 
 void syslog_loss_add(struct syslog_loss *sum, const struct syslog_loss *loss)
 {

@@ -7,11 +7,10 @@
 
 #include <glib.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "mime_date.h"
 #include "mime_text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* A line that is longer may have been wrapped by a mail program. */
 #define WRAPPED_SIZE_MIN 60

@@ -8,10 +8,10 @@
 #include <ctype.h>
 #include <glib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define TEXT_SIZE 128
 #define SEARCHED_SIZE_MAX 400
 

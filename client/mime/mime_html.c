@@ -15,9 +15,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define BLANKS " \t\r\n\f"
 #define NO_BREAK_SPACE 0xA0
 

@@ -208,9 +208,8 @@ static void add_unread(struct mime_reading *reading, struct rpc_reported_mail *m
                        const char *format, const char *name)
 {
     if (mail->unread.count < TRIAGE_UNREAD_MAX) {
-        ((struct rpc_unread_part *)mail->unread.items)[mail->unread.count++] =
-            (struct rpc_unread_part){
-                slice_of(format), mime_text_keep(reading, slice_of(name), MESSAGE_TEXT_SIZE_MAX)};
+        mail->unread.items[mail->unread.count++] = (struct rpc_unread_part){
+            slice_of(format), mime_text_keep(reading, slice_of(name), MESSAGE_TEXT_SIZE_MAX)};
     }
 }
 
@@ -238,13 +237,13 @@ static void note_container(struct body *body, GMimeObject *part, const char *nam
 static void add_file(struct body *body, const char *name, struct slice content)
 {
     struct mime_reading *reading = &body->walk->reading;
-    struct codec_list *files = &body->mail->files;
+    union list_of_message_attachment *files = &body->mail->files;
     if (files->count == MESSAGE_ATTACHMENTS_MAX) {
         body->mail->cut = true;
         return;
     }
     char *digest = g_compute_checksum_for_data(G_CHECKSUM_SHA256, content.data, content.size);
-    ((struct message_attachment *)files->items)[files->count++] = (struct message_attachment){
+    files->items[files->count++] = (struct message_attachment){
         .name = mime_text_keep(reading, slice_of(name), MESSAGE_TEXT_SIZE_MAX),
         .sha256 = mime_text_keep(reading, slice_of(digest), strlen(digest))};
     g_free(digest);
@@ -563,7 +562,7 @@ static void add_links_of(struct mime_reading *reading, const struct rpc_reported
                          struct rpc_reported_mail *to)
 {
     for (size_t i = 0; i < from->links.count; i++) {
-        mime_text_add_link(reading, to, ((const struct slice *)from->links.items)[i]);
+        mime_text_add_link(reading, to, from->links.items[i]);
     }
 }
 
@@ -750,10 +749,9 @@ static void read_outlook_file(struct walk *walk, struct slice file)
 static bool is_report_of(const struct mime_reading *reading, const char *format)
 {
     const struct rpc_reported_mail *mail = &reading->mails[0];
-    const struct rpc_unread_part *parts = mail->unread.items;
     bool found = false;
     for (size_t i = 0; i < mail->unread.count && !found; i++) {
-        found = slice_equal(parts[i].format, slice_of(format));
+        found = slice_equal(mail->unread.items[i].format, slice_of(format));
     }
     return found && reading->count == 1 && mime_text_is_internal(mail);
 }
@@ -803,12 +801,13 @@ static struct status read_mails(struct walk *walk, struct slice file, size_t num
 }
 
 struct status mime_mail_read(struct slice file, size_t number, struct arena *arena,
-                             struct codec_list *out)
+                             union list_of_rpc_reported_mail *out)
 {
     struct walk *walk = arena_try_alloc(arena, 1, sizeof *walk);
     const struct status status = read_mails(walk, file, number, arena);
     if (!failed(status)) {
-        *out = (struct codec_list){walk->reading.mails, walk->reading.count};
+        *out = (union list_of_rpc_reported_mail){.items = walk->reading.mails,
+                                                 .count = walk->reading.count};
     }
     return status;
 }

@@ -25,7 +25,7 @@ void mime_mail_init(void);
 /* A list of struct rpc_reported_mail, with at least one, in `arena`. STATUS_INVALID says what to do
  * instead. STATUS_NO_MEMORY. `number` is as for mail_reader_read_one(), or 0 for all mails. */
 MUST_USE struct status mime_mail_read(struct slice file, size_t number, struct arena *arena,
-                                      struct codec_list *out);
+                                      union list_of_rpc_reported_mail *out);
 
 /* The text of the mail that has this index in that list. */
 MUST_USE struct status mime_mail_read_text(struct slice file, size_t number, size_t index,

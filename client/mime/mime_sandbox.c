@@ -22,10 +22,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "catalogue/safeguards.h"
 #include "protocol/mail_reader.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define NOBODY 65534
 
 #if defined(__has_feature)

@@ -5,6 +5,7 @@
  */
 #include "mime_source.h"
 
+#include "base/array.h"
 #include "base/text.h"
 
 /* The headers of a pasted mail begin within this many bytes, and have no more. */
@@ -259,7 +260,7 @@ static bool is_body_encoded(struct slice headers, struct slice body)
     };
     bool found = slice_contains_caseless(headers, slice_of("Encoding: base64")) &&
                  is_base64(take_line(&(struct slice){body.data, body.size}));
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(signs) && !found; i++) {
         found = slice_contains_caseless(headers, slice_of(signs[i][0])) &&
                 slice_contains(body, slice_of(signs[i][1]));
     }

@@ -63,7 +63,7 @@ struct slice mime_text_keep(struct mime_reading *reading, struct slice text, siz
     return slice_of(copy + strspn(copy, " \t\r\n"));
 }
 
-bool mime_text_add(struct mime_reading *reading, struct codec_list *list, size_t count_max,
+bool mime_text_add(struct mime_reading *reading, union codec_texts *list, size_t count_max,
                    struct slice text)
 {
     struct slice *items = list->items;
@@ -125,11 +125,10 @@ void mime_text_add_recipients(struct mime_reading *reading, struct rpc_reported_
 
 bool mime_text_is_internal(const struct rpc_reported_mail *mail)
 {
-    const struct slice *recipients = mail->recipients.items;
     bool found = false;
     for (size_t i = 0; i < mail->recipients.count && !found; i++) {
-        found =
-            slice_equal(record_address_domain(mail->from), record_address_domain(recipients[i]));
+        found = slice_equal(record_address_domain(mail->from),
+                            record_address_domain(mail->recipients.items[i]));
     }
     return found;
 }
@@ -234,7 +233,7 @@ void mime_text_add_carried_links(struct mime_reading *reading, struct rpc_report
     const bool was_cut = mail->cut;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     for (size_t i = 0; i < count; i++) {
-        struct slice link = ((const struct slice *)mail->links.items)[i];
+        struct slice link = mail->links.items[i];
         for (size_t k = 0; k < LINK_CARRIED_MAX && link_find_carried(link, buffer, &link); k++) {
             mime_text_add_link(reading, mail, link);
         }

@@ -30,7 +30,7 @@ struct slice mime_text_keep(struct mime_reading *reading, struct slice text, siz
 struct slice mime_text_address(struct mime_reading *reading, struct slice text);
 
 /* Add a copy to a list of texts that has space for `count_max`. False if it is full. */
-bool mime_text_add(struct mime_reading *reading, struct codec_list *list, size_t count_max,
+bool mime_text_add(struct mime_reading *reading, union codec_texts *list, size_t count_max,
                    struct slice text);
 
 /* Add a link, without its wrappers, if it is one. One that cannot be read sets `cut`. */

@@ -8,6 +8,7 @@
 #include <arpa/inet.h>
 #include <ctype.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "line_cuts.h"
 #include "mail_logs_line.h"
@@ -478,7 +479,7 @@ bool access_line_trim(struct access_line *line, const char *end)
                                    &line->reputation, &line->threat,        &line->malware,
                                    &line->file,       &line->named_malware, &line->threat_type,
                                    &line->type,       &line->user_agent};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < COUNT(texts); i++) {
         if (texts[i]->size > 0 && (const char *)texts[i]->data + texts[i]->size == end) {
             texts[i]->size = 0;
         }

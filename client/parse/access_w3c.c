@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "text_scan.h"
 
@@ -86,7 +87,7 @@ struct row {
 
 static enum column column_of(struct slice name)
 {
-    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+    for (size_t i = 0; i < COUNT(fields); i++) {
         if (slice_is_caseless(name, fields[i].name)) {
             return fields[i].column;
         }

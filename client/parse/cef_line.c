@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "text_scan.h"
 
 #define CLASS "|ESA_CONSOLIDATED_LOG_EVENT|"
@@ -62,7 +63,7 @@ static bool is_key(struct slice word)
         return true;
     }
 #pragma GCC unroll 64 /* The compiler then compares with constants. */
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; i < COUNT(keys); i++) {
         if (slice_is(word, keys[i])) {
             return true;
         }
@@ -252,7 +253,7 @@ bool cef_line_parse(struct slice line, struct cef_line *out)
 static bool is_start_of_key(struct slice word)
 {
     bool found = slice_equal(slice_cut(word, strlen("ESA")), slice_cut(slice_of("ESA"), word.size));
-    for (size_t i = 0; !found && i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; !found && i < COUNT(keys); i++) {
         found = slice_equal(word, slice_cut(slice_of(keys[i]), word.size));
     }
     return found && word.size > 0 && slice_before_any(word, " =@").size == word.size;

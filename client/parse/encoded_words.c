@@ -12,6 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
 #include "line_reader.h"
@@ -97,7 +98,7 @@ const char *text_charset(const char *name, size_t size)
 {
     const char *language = memchr(name, '*', size); /* RFC 2231: "us-ascii*en". */
     size = language == NULL ? size : (size_t)(language - name);
-    for (size_t i = 0; i < sizeof(charsets) / sizeof(charsets[0]); i++) {
+    for (size_t i = 0; i < COUNT(charsets); i++) {
         if (strlen(charsets[i].name) == size && strncasecmp(charsets[i].name, name, size) == 0) {
             return charsets[i].charset;
         }

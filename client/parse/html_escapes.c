@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "access_line.h"
+#include "base/array.h"
 #include "base/utf8.h"
 #include "cef_line.h"
 #include "line_kind.h"
@@ -29,7 +30,7 @@ static uint32_t character_of(struct slice name)
     static const char *const names[][2] = {{"lt", "<"},    {"gt", ">"},   {"amp", "&"},
                                            {"quot", "\""}, {"apos", "'"}, {"nbsp", " "}};
     char text[REFERENCE_SIZE];
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (slice_is(name, names[i][0])) {
             return (uint32_t)names[i][1][0];
         }
@@ -112,7 +113,7 @@ static bool is_escaped_cef(struct slice line)
     if (slice_has(line, "'") || slice_has(line, "\"") || !cef_line_parse(line, &cef)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+    for (size_t i = 0; i < COUNT(tables); i++) {
         struct slice value = cef_value(&cef, tables[i], NULL);
         if (slice_skip(&value, "{") && begins_with_escaped_quote(value)) {
             return true;

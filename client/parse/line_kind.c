@@ -6,6 +6,7 @@
 #include "line_kind.h"
 
 #include "access_line.h"
+#include "base/array.h"
 #include "cef_line.h"
 #include "text_scan.h"
 
@@ -13,7 +14,7 @@
 static bool is_wrapped(struct slice line)
 {
     static const char *const signs[] = {"Info: ", "CEF:0|", " TCP_"};
-    for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
+    for (size_t i = 0; i < COUNT(signs); i++) {
         struct slice rest = line;
         struct slice front;
         if (scan_until(&rest, signs[i], &front) && scan_is_wrapping(front) &&
@@ -63,7 +64,7 @@ struct line_kind line_kind_of(struct slice line)
     if (found.has_frame) {
         found.event = mail_event_parse(found.frame.text);
     }
-    for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+    for (size_t i = 0; i < COUNT(formats); i++) {
         if (formats[i].has_line(line, &found.event)) {
             found.kind = formats[i].kind;
             return found;

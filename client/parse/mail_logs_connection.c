@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "mail_logs_parse.h"
 #include "protocol/record.h"
 #include "text_scan.h"
@@ -174,8 +175,7 @@ bool mail_icid_parse(struct slice rest, struct mail_event *out)
         return true;
     }
     const struct mail_event note = {.kind = MAIL_CONNECTION_NOTE, .icid = out->icid};
-    const struct mail_shape *shape =
-        mail_shape_find(shapes, sizeof(shapes) / sizeof(shapes[0]), rest);
+    const struct mail_shape *shape = mail_shape_find(shapes, COUNT(shapes), rest);
     bool is_known = false;
     *out = note;
     if (shape != NULL) {

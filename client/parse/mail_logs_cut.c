@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "line_cuts.h"
 #include "mail_logs_parse.h"
 
@@ -51,7 +52,7 @@ static bool ends_before_rating(struct slice text)
                                           "has been expanded to"};
     const struct slice link = take_link(&text);
     bool is_part = false;
-    for (size_t i = 0; i < sizeof ratings / sizeof ratings[0]; i++) {
+    for (size_t i = 0; i < COUNT(ratings); i++) {
         is_part |= slice_equal(text, slice_cut(slice_of(ratings[i]), text.size));
     }
     return is_part && (slice_has(link, ".") || slice_has(link, "://")) &&

@@ -8,6 +8,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "mail_logs_parse.h"
 #include "protocol/record.h"
 #include "text_scan.h"
@@ -629,8 +630,7 @@ static const struct mail_shape shapes[] = {
 
 struct mail_event mail_event_parse(struct slice text)
 {
-    const struct mail_shape *shape =
-        mail_shape_find(shapes, sizeof(shapes) / sizeof(shapes[0]), text);
+    const struct mail_shape *shape = mail_shape_find(shapes, COUNT(shapes), text);
     struct mail_event event = {0};
     size_t size = shape == NULL ? 0 : shape->size;
     struct slice rest = {.data = (const char *)text.data + size, .size = text.size - size};

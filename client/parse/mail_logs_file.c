@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "mail_logs_parse.h"
 #include "protocol/record.h"
 #include "text_scan.h"
@@ -47,7 +48,7 @@ static struct slice from_name(struct slice text)
 {
     static const char *const keys[] = {"File Name", "FileName", "file name", "File name"};
     struct slice first = {0};
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; i < COUNT(keys); i++) {
         const struct slice pair = from_key(text, keys[i], false);
         first = pair.size > first.size ? pair : first;
     }
@@ -65,7 +66,7 @@ static struct slice file_name(struct slice text)
     if (!find_value(slice_after(pair, slice_before_any(pair, "=:").size), "", &value)) {
         return (struct slice){0};
     }
-    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+    for (size_t i = 0; i < COUNT(ends); i++) {
         struct slice at = value;
         struct slice before;
         value = scan_until(&at, ends[i], &before) ? before : value;
@@ -81,7 +82,7 @@ static struct slice file_digest(struct slice text)
 {
     static const char *const keys[] = {"sha256", "SHA256", "SHA-256"};
     struct slice first = {0};
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; i < COUNT(keys); i++) {
         struct slice at = text;
         struct slice before;
         first = scan_until(&at, keys[i], &before) && at.size > first.size ? at : first;
@@ -131,7 +132,7 @@ bool mail_verdict_is_unclear(struct slice verdict, struct slice result)
         "LOW_RISK",      "LIMIT",         "UNSCANNABLE",      "ENCRYPTED",
         "REPAIRED",      "ERROR",         "TIMED OUT"};
     const unsigned char *bytes = result.data;
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         /* A line may be cut in the middle of the word. */
         const struct slice word = slice_cut(slice_of(words[i]), result.size);
         if (slice_compare_caseless(slice_cut(result, word.size), word) == 0 &&
@@ -227,7 +228,7 @@ static struct slice threat_name(struct slice text)
 {
     static const char *const keys[] = {"Spyname", "SpyName", "Spy Name", "spyname", "Malware"};
     struct slice name = {0};
-    for (size_t i = 0; name.size == 0 && i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; name.size == 0 && i < COUNT(keys); i++) {
         name = first_value(after_last(text, keys[i]));
     }
     return slice_is(name, "None") ? (struct slice){0} : name;
@@ -238,7 +239,7 @@ static bool is_harmless(struct slice result)
 {
     static const char *const words[] = {"CLEAN",           "UNKNOWN", "FILE UNKNOWN",
                                         "VERDICT UNKNOWN", "LOWRISK", "LOW RISK"};
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         if (slice_is_caseless(slice_cut(result, strlen(words[i])), words[i])) {
             return true;
         }

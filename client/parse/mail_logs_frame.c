@@ -5,7 +5,9 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "mail_logs_line.h"
 #include "syslog.h"
 #include "text_scan.h"
@@ -15,7 +17,6 @@
 #define MARKS_MAX 8
 #define WORDS_BEFORE_MARK_MAX 2 /* Behind a time or a mark: a host and a program. */
 #define YEARLESS 2000
-#define DAY_MS UINT64_C(86400000)
 
 static const char *const level_names[] = {
     "Info: ",  "Warning: ", "Critical: ", "Debug: ", "Trace: ",
@@ -23,8 +24,6 @@ static const char *const level_names[] = {
 static const char *const month_names[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                           "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
 static const char *const day_names[] = {"Mon ", "Tue ", "Wed ", "Thu ", "Fri ", "Sat ", "Sun "};
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* 1 to 12 for the name at `bytes`, else 0. */
 static unsigned month_at(const char *bytes)
@@ -298,7 +297,7 @@ const char *mail_time_offset_of(struct slice name)
         {"CDT", "-0500"},  {"MST", "-0700"},  {"MDT", "-0600"},  {"PST", "-0800"},
         {"PDT", "-0700"},
     };
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_is(name, rows[i][0])) {
             return rows[i][1];
         }

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "line_reader.h"
 #include "mail_logs_parse.h"
@@ -549,8 +550,6 @@ static const struct mail_shape whole_shapes[] = {
     MAIL_SHAPE("generated ", parse_generated),
     MAIL_SHAPE("was ", parse_was),
 };
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 bool mail_message_parse(struct slice text, struct mail_event *out)
 {

@@ -7,9 +7,9 @@
 
 #include <ctype.h>
 
+#include "base/array.h"
 #include "text_scan.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define TITLE_SIZE_MAX 64
 
 /* In both lists, earlier names win. */

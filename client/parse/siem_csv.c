@@ -7,6 +7,7 @@
 
 #include <ctype.h>
 
+#include "base/array.h"
 #include "line_kind.h"
 #include "text_scan.h"
 
@@ -44,7 +45,7 @@ static bool is_line_title(struct slice title)
     struct slice front;
     while (scan_until(&word, "_", &front)) {
     }
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         if (slice_is_caseless(word, words[i])) {
             return strpbrk(column.name, " /,;|\t") == NULL;
         }

@@ -7,11 +7,11 @@
 
 #include <ctype.h>
 
+#include "base/array.h"
 #include "mail_logs_line.h"
 #include "text_scan.h"
 
 #define FRONT_SIZE_MAX 512 /* Bytes in front of a row: a time and a tag. */
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* What an answer says of the search itself. It may quote a line. */
 static const char *const descriptions[] = {"query", "built_query", "used_indices", "highlight"};

@@ -15,7 +15,6 @@
 #include "syslog.h"
 #include "text_scan.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define GRADED_LINES_MAX 8 /* Of a value that has several. */
 #define UNNAMED_WORDS_MAX                                                                          \
     (SIEM_WORDS_MAX - 8) /* Leaves room for columns that are named like hosts. */

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "line_reader.h"
 #include "text_scan.h"
 
@@ -118,7 +119,7 @@ static bool scan_meridiem(struct slice *rest, uint64_t *hour)
     static const char *const names[] = {"AM", "PM", "am", "pm", "a.m.", "p.m."};
     struct slice at = *rest;
     (void)(slice_skip(&at, " ") || slice_skip(&at, NO_BREAK) || slice_skip(&at, NARROW_NO_BREAK));
-    for (size_t i = 0; *hour <= 12 && i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; *hour <= 12 && i < COUNT(names); i++) {
         if (slice_skip(&at, names[i])) {
             *hour = *hour % 12 + 12 * (i % 2);
             *rest = at;

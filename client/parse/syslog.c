@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "mail_logs_line.h"
 #include "text_scan.h"
@@ -158,10 +159,10 @@ bool syslog_is_priority(struct slice word)
     const struct slice facility = slice_before_any(word, ".");
     bool has_facility = facility.size == strlen("local0") && slice_begins(facility, "local") &&
                         slice_ends_among(facility, "01234567");
-    for (size_t i = 0; i < sizeof facilities / sizeof facilities[0]; i++) {
+    for (size_t i = 0; i < COUNT(facilities); i++) {
         has_facility |= slice_is(facility, facilities[i]);
     }
-    for (size_t i = 0; has_facility && i < sizeof severities / sizeof severities[0]; i++) {
+    for (size_t i = 0; has_facility && i < COUNT(severities); i++) {
         if (slice_is(slice_after(word, facility.size + 1), severities[i])) {
             return true;
         }
@@ -178,7 +179,7 @@ static bool is_kiwi_priority(struct slice word)
     if (word.size == 0 || *(const char *)word.data > 'Z' || !scan_until(&word, ".", &facility)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(severities) / sizeof(severities[0]); i++) {
+    for (size_t i = 0; i < COUNT(severities); i++) {
         if (slice_is(word, severities[i])) {
             return true;
         }

@@ -13,13 +13,13 @@
 #include <time.h>
 
 #include "base/alloc.h"
+#include "base/units.h"
 
 #define ZONES "/usr/share/zoneinfo/"
 #define NAME_SIZE_MAX 64
 /* A line may stand after one that was written so much later. */
 #define OVERTAKEN_MAX_S 120
 
-#define DAY_S 86400                /* More than any offset, and less than any lasts. */
 #define FIRST_S INT64_C(852076800) /* 1997: no log is older. */
 #define LAST_S INT64_C(3155760000) /* 2070 */
 #define PERIODS_MAX 512            /* Morocco has had four in a year. */
@@ -93,10 +93,10 @@ static int64_t offset_at(const struct time_zone *zone, int64_t moment_s)
 static int64_t next_change(int64_t from_s)
 {
     const int64_t offset_s = offset_at(NULL, from_s);
-    while (from_s < LAST_S && offset_at(NULL, from_s + DAY_S) == offset_s) {
-        from_s += DAY_S;
+    while (from_s < LAST_S && offset_at(NULL, from_s + (int64_t)DAY_S) == offset_s) {
+        from_s += (int64_t)DAY_S;
     }
-    int64_t changed_s = from_s + DAY_S;
+    int64_t changed_s = from_s + (int64_t)DAY_S;
     while (changed_s - from_s > 1) {
         const int64_t middle_s = from_s + (changed_s - from_s) / 2;
         if (offset_at(NULL, middle_s) == offset_s) {
@@ -143,8 +143,9 @@ int64_t time_zone_offset(const struct time_zone *zone, int64_t local_ms, const u
                          int64_t usual_s)
 {
     const int64_t local_s = local_ms / 1000;
-    const int64_t before_s = offset_at(zone, local_s - DAY_S);
-    const int64_t after_s = offset_at(zone, local_s + DAY_S);
+    /* A day is more than any offset, and less than any offset lasts. */
+    const int64_t before_s = offset_at(zone, local_s - (int64_t)DAY_S);
+    const int64_t after_s = offset_at(zone, local_s + (int64_t)DAY_S);
     /* An hour that spring leaves out is shown by no clock: as if it had not been left out. */
     if (before_s == after_s || offset_at(zone, local_s - after_s) != after_s) {
         return before_s;

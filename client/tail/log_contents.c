@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "parse/siem_csv.h"
 #include "parse/siem_json.h"
 #include "parse/siem_text.h"
@@ -346,7 +347,7 @@ static bool is_litter(const char *path)
     static const char *const names[] = {".DS_Store", ".localized", ".directory", "Thumbs.db",
                                         "desktop.ini"};
     const struct slice name = slice_of(basename(path));
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (slice_is(name, names[i])) {
             return true;
         }

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/crc32c.h"
 
@@ -164,7 +165,7 @@ static const struct compression *find_compression(const char *suffix)
     static const struct compression rows[] = {{".gz", true},  {".bz2", true},  {".xz", true},
                                               {".zst", true}, {".lz4", false}, {".Z", false},
                                               {".zip", false}};
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcmp(suffix, rows[i].suffix) == 0) {
             return &rows[i];
         }

@@ -20,12 +20,14 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "log_survey.h"
 #include "parse/line_reader.h"
 
-#define AHEAD_MAX_MS UINT64_C(60000) /* Further in the future, a time says nothing. */
+#define AHEAD_MAX_MS MINUTE_MS /* Further in the future, a time says nothing. */
 
 /* The best file found so far, and what a look at the whole folder showed. */
 struct look {
@@ -107,7 +109,7 @@ bool log_folder_is_partial(const char *name)
 {
     static const char *const ends[] = {".part", ".filepart", ".partial", ".tmp"};
     size_t size = strlen(name);
-    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+    for (size_t i = 0; i < COUNT(ends); i++) {
         size_t end = strlen(ends[i]);
         if (size > end && strcmp(name + size - end, ends[i]) == 0) {
             return true;

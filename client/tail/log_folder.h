@@ -37,6 +37,7 @@
 #ifndef LOG_FOLDER_H
 #define LOG_FOLDER_H
 
+#include "base/units.h"
 #include "log_contents.h"
 #include "log_ends.h"
 #include "log_files.h"
@@ -44,7 +45,7 @@
 #define LOG_FOLDER_QUIET_MS 5000
 #define LOG_FOLDER_RETRY_MS 60000
 /* TCP's keep-alive gives up on a dead sender after 2 hours and 11 minutes. */
-#define LOG_FOLDER_STALL_MAX_MS (3 * UINT64_C(3600000))
+#define LOG_FOLDER_STALL_MAX_MS (3 * HOUR_MS)
 #define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
 #define LOG_FOLDER_KEPT_NAME "kept"
 

@@ -7,6 +7,7 @@
 
 #include <ctype.h>
 
+#include "base/array.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 
@@ -28,7 +29,7 @@ static bool is_bookkeeping(const struct siem_word *word)
     static const char *const parts[] = {"splunk_", "gl2_", "index", "shard", "stream",
                                         "agent.",  "file", "path",  "punct"};
     bool found = word->column[0] == '_' && !slice_begins(slice_of(word->column), "_source");
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+    for (size_t i = 0; i < COUNT(parts); i++) {
         found |= strcasestr(word->column, parts[i]) != NULL;
     }
     return found && !word->is_named;

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "client/json_view.h"
 #include "protocol/methods.h"
 #include "protocol/protocol.h"
@@ -198,7 +199,7 @@ static void print_errors(void)
     };
     (void)printf("\n/* The codes of errors. From `refused` on, the state says no. */\nexport const "
                  "code = {\n");
-    for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
+    for (size_t i = 0; i < COUNT(errors); i++) {
         (void)printf("  %s: %d,\n", errors[i].name, (int)errors[i].code);
     }
     (void)printf("} as const;\n");

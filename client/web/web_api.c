@@ -234,7 +234,7 @@ static const struct codec web_session_codec =
 static enum rpc_role listed_role(const struct rpc_session *session)
 {
     static const enum rpc_role narrow[] = {RPC_ROLE_HELPDESK, RPC_ROLE_MONITOR};
-    for (size_t i = 0; i < sizeof narrow / sizeof narrow[0]; i++) {
+    for (size_t i = 0; i < COUNT(narrow); i++) {
         if (slice_equal(session->role, slice_of(rpc_role_name(narrow[i])))) {
             return narrow[i];
         }
@@ -481,7 +481,7 @@ static bool leads_to_manual(const char *path)
 {
     static const char *const paths[] = {"/manual", "/manual/", "/docs",
                                         "/docs/",  "/help",    "/help/"};
-    return texts_have(paths, sizeof paths / sizeof paths[0], slice_of(path));
+    return texts_have(paths, COUNT(paths), slice_of(path));
 }
 
 static void say_word(struct web_answer *answer, bool good, const char *word)

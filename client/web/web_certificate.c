@@ -11,10 +11,11 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "base/x509.h"
 
-#define LIFE_MS (UINT64_C(90) * 86400000)
-#define EARLIER_MS UINT64_C(3600000) /* For a browser whose clock is behind. */
+#define LIFE_MS (90 * DAY_MS)
+#define EARLIER_MS HOUR_MS /* For a browser whose clock is behind. */
 
 static struct status read_file(const char *path, struct buffer *out)
 {

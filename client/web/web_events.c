@@ -59,7 +59,7 @@ static void mix_number(uint64_t *hash, uint64_t number)
     mix(hash, (struct slice){.data = &number, .size = sizeof number});
 }
 
-static void mix_backups(uint64_t *hash, struct codec_list list)
+static void mix_backups(uint64_t *hash, union list_of_rpc_kept_backup list)
 {
     const struct rpc_kept_backup *backups = list.items;
     for (size_t i = 0; i < list.count; i++) {

@@ -90,7 +90,7 @@ struct download {
     struct arena arena;
     struct rpc_search search;
     bool has_more;
-    struct codec_list notes;
+    union list_of_rpc_note notes;
     struct buffer text;
     size_t sent;
     struct status status;
@@ -264,7 +264,7 @@ static struct status write_report(struct web_node *node, const struct web_reques
         status = web_node_call(node, &ask, &arena, &top, error);
     }
     const struct rpc_top_value *values = top.values.items;
-    const bool has_bytes = slice_equal(query.by, slice_of("bytes"));
+    const bool has_bytes = slice_equal(query.by, slice_of(TOP_ORDER_BYTES));
     bool good = failed(status) ||
                 buffer_try_print(out, "%s%s%s\r\n", titles, top.searched ? ",total,percent" : "",
                                  has_bytes ? ",bytes" : "");
@@ -280,7 +280,7 @@ struct affected_file {
     struct rpc_affected_query query;
     struct arena arena;
     /* What any page has lacked: each is a search of its own. */
-    struct codec_list notes;
+    union list_of_rpc_note notes;
 };
 
 /* One page of the query's list. Its `after` moves on, and is empty at the end. */
@@ -333,7 +333,7 @@ struct triage_file {
     struct rpc_triage_query query;
     struct rpc_options options;
     struct arena arena;
-    struct codec_list notes;
+    union list_of_rpc_note notes;
 };
 
 static struct status ask_triage(struct triage_file *file, struct rpc_triage *out,
@@ -356,7 +356,7 @@ static struct status add_triage_list(struct triage_file *file, struct rpc_triage
 {
     struct status status = OK;
     while (!failed(status) && index < page.lists.count) {
-        const struct rpc_affected_list *list = (struct rpc_affected_list *)page.lists.items + index;
+        const struct rpc_affected_list *list = page.lists.items + index;
         if (!affected_csv_rows(out, list)) {
             return fail(STATUS_NO_MEMORY, "write a file");
         }

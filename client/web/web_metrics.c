@@ -5,11 +5,13 @@
  */
 #include "web_metrics.h"
 
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "protocol/appliances.h"
-#include "protocol/archiving.h"
 #include "protocol/methods.h"
 #include "protocol/retention_messages.h"
+#include "protocol/schema/archive.h"
 
 static const char ready_word[] = "ready";
 
@@ -45,13 +47,14 @@ static const char *judge_ready(const struct view *view)
     if (view->node.suspended) {
         return "suspended";
     }
-    if (slice_equal(view->cluster.not_storing, slice_of("left"))) {
+    if (slice_equal(view->cluster.not_storing, slice_of(NOT_STORING_LEFT))) {
         return "left";
     }
     if (!view->cluster.quorum) {
         return "no-quorum";
     }
-    return slice_equal(view->cluster.not_storing, slice_of("disk")) ? "cannot-write" : ready_word;
+    return slice_equal(view->cluster.not_storing, slice_of(NOT_STORING_DISK)) ? "cannot-write"
+                                                                              : ready_word;
 }
 
 static const char *ask_ready(struct web_node *node)
@@ -122,7 +125,7 @@ static void print_label(struct buffer *out, const char *start, struct slice valu
 
 static uint64_t is_silent(const struct rpc_appliance *appliance)
 {
-    return slice_equal(appliance->state, slice_of("silent"));
+    return slice_equal(appliance->state, slice_of(APPLIANCE_STATE_SILENT));
 }
 
 static uint64_t last_arrival_s(const struct rpc_appliance *appliance)
@@ -135,7 +138,7 @@ static uint64_t records_last_hour(const struct rpc_appliance *appliance)
     return appliance->records_last_hour;
 }
 
-static void print_appliances(struct buffer *out, const struct codec_list *list)
+static void print_appliances(struct buffer *out, const union list_of_rpc_appliance *list)
 {
     static const struct {
         const char *name;
@@ -147,7 +150,7 @@ static void print_appliances(struct buffer *out, const struct codec_list *list)
         {"appliance_records_last_hour", "New records in the last hour.", records_last_hour},
     };
     const struct rpc_appliance *appliances = list->items;
-    for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
+    for (size_t row = 0; row < COUNT(rows); row++) {
         const char *name = rows[row].name;
         buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name, rows[row].help,
                      name);
@@ -162,10 +165,9 @@ static void print_appliances(struct buffer *out, const struct codec_list *list)
 
 static void print_alarms(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
-    const struct rpc_problem *problems = cluster->problems.items;
     uint64_t severe = 0;
     for (size_t i = 0; i < cluster->problems.count; i++) {
-        severe += problems[i].severe;
+        severe += cluster->problems.items[i].severe;
     }
     print_number(out, "alarms", "gauge", "Problems that muster status shows.",
                  cluster->problems.count);
@@ -200,7 +202,7 @@ static void print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         {"export_not_selected_total", "counter",
          "Records not exported because they are no threats.", export->not_selected},
         {"export_enabled", "gauge", "Export to Cisco XDR is enabled.",
-         !slice_equal(export->enabled, slice_of("no"))},
+         !slice_equal(export->enabled, slice_of(EXPORT_ENABLED_NO))},
         {"export_paused", "gauge", "Export is paused by an operator.", export->paused},
         {"cloud_calls_last_hour", "gauge", "Cloud API calls by this cluster.",
          export->calls_last_hour},
@@ -212,10 +214,10 @@ static void print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         {"backup_last_timestamp_seconds", "gauge", "When a snapshot was last saved; 0 if never.",
          cluster->backup.state.size > 0 ? cluster->backup.saved_at_ms / 1000 : UINT64_MAX},
         {"backup_key_saved", "gauge", "A recovery key was saved that opens new snapshots.",
-         slice_equal(cluster->backup.key, slice_of("lasting")) ||
-             slice_equal(cluster->backup.key, slice_of("temporary"))},
+         slice_equal(cluster->backup.key, slice_of(SAVED_KEY_LASTING)) ||
+             slice_equal(cluster->backup.key, slice_of(SAVED_KEY_TEMPORARY))},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         print_number(out, rows[i].name, rows[i].kind, rows[i].help, rows[i].number);
     }
     print_members(out, cluster, leads);
@@ -229,8 +231,6 @@ static void print_archive(struct buffer *out, const struct rpc_archive *archive)
     print_number(out, "archive_failing", "gauge", "The last attempt to archive records failed.",
                  archive->error.size > 0);
 }
-
-#define DAY_S UINT64_C(86400)
 
 /* Plans of one kind all begin with its oldest records, so the largest includes the others. */
 static uint64_t count_waiting(const struct rpc_retention *retention, struct slice kind)
@@ -254,9 +254,9 @@ static void print_kinds(struct buffer *out, const struct rpc_retention *retentio
         {"retention_oldest_timestamp_seconds", "Time of the oldest record; 0: there is none."},
         {"retention_waiting_records", "Records whose deletion waits for a confirmation."},
     };
-    const struct codec_list *list = &retention->kinds;
+    const union list_of_rpc_retention_kind *list = &retention->kinds;
     const struct rpc_retention_kind *kinds = list->items;
-    for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
+    for (size_t row = 0; row < COUNT(rows); row++) {
         buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
                      rows[row][1], rows[row][0]);
         for (size_t i = 0; i < list->count; i++) {
@@ -272,9 +272,9 @@ static void print_kinds(struct buffer *out, const struct rpc_retention *retentio
 
 static void print_retention(struct buffer *out, const struct rpc_retention *retention)
 {
-    const bool fills = slice_equal(retention->outlook, slice_of("fills")) ||
-                       slice_equal(retention->outlook, slice_of("full"));
-    if (slice_equal(retention->outlook, slice_of("converting"))) {
+    const bool fills = slice_equal(retention->outlook, slice_of(RETENTION_OUTLOOK_FILLS)) ||
+                       slice_equal(retention->outlook, slice_of(RETENTION_OUTLOOK_FULL));
+    if (slice_equal(retention->outlook, slice_of(RETENTION_OUTLOOK_CONVERTING))) {
         return;
     }
     print_kinds(out, retention);

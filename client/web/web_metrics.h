@@ -9,7 +9,7 @@
 #include <pthread.h>
 
 #include "base/slice.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 #include "web_node.h"
 
 #define WEB_READY_MS 1000U

@@ -11,10 +11,10 @@
 #include <stdio.h>
 
 #include "client/json_view.h"
-#include "protocol/access_messages.h"
 #include "protocol/methods.h"
+#include "protocol/schema/access.h"
+#include "protocol/schema/web.h"
 #include "protocol/triage.h"
-#include "protocol/web_messages.h"
 #include "web_file.h"
 #include "web_server.h"
 

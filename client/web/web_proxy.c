@@ -11,7 +11,7 @@
 #include "catalogue/safeguards.h"
 #include "catalogue/web.h"
 #include "protocol/methods.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 
 /* After the secret, it says that the groups are this claim of a JSON object. No client can write that header, whereas
  * a proxy would pass on any header that it does not know. */

@@ -10,11 +10,12 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/secret.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/methods.h"
-#include "protocol/relay.h"
+#include "protocol/schema/relay.h"
 #include "protocol/sighting.h"
 
 #define PLACES 8
@@ -291,9 +292,9 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
         status = add_warning(inquiry, DELETED, json_string(deleted));
     }
     struct arena arena = {0};
-    const struct codec_list notes = answer_gaps_notes(&inquiry->gaps, &arena);
+    const union list_of_rpc_note notes = answer_gaps_notes(&inquiry->gaps, &arena);
     for (size_t i = 0; i < notes.count && !failed(status); i++) {
-        const struct slice line = note_line((const struct rpc_note *)notes.items + i, &arena, NULL);
+        const struct slice line = note_line(notes.items + i, &arena, NULL);
         status = add_warning(inquiry, GAP, json_sprintf("In muster, %.*s", SLICE_ARG(line)));
     }
     arena_release(&arena);
@@ -466,7 +467,7 @@ static bool write_error(enum status_code code, struct buffer *out)
 static const struct route *find_route(const char *path)
 {
     size_t path_size = strlen(path);
-    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+    for (size_t i = 0; i < COUNT(routes); i++) {
         size_t size = strlen(routes[i].ending);
         if (path_size >= size && strcmp(path + path_size - size, routes[i].ending) == 0) {
             return &routes[i];

@@ -19,13 +19,14 @@
 #include <sys/socket.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "catalogue/web.h"
+#include "protocol/schema/web.h"
 #include "protocol/triage.h"
-#include "protocol/web_messages.h"
 #include "web_guests.h"
 
 #define COOKIE "__Host-muster"
@@ -192,7 +193,7 @@ static void add_headers(struct MHD_Response *response, const struct web_answer *
         {"Cache-Control", cache_control_of(answer)},
         {"Content-Type", answer->type != NULL ? answer->type : "text/plain; charset=utf-8"},
     };
-    for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++) {
+    for (size_t i = 0; i < COUNT(fixed); i++) {
         (void)MHD_add_response_header(response, fixed[i][0], fixed[i][1]);
     }
     if (answer->tag != NULL) {
@@ -302,7 +303,7 @@ static bool has_own_type(struct MHD_Connection *connection, const char *verb)
     }
     const size_t size = strcspn(type, ";");
     bool found = false;
-    for (size_t i = 0; i < sizeof types / sizeof types[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(types) && !found; i++) {
         found = size == strlen(types[i]) && strncasecmp(type, types[i], size) == 0;
     }
     return found;
@@ -396,7 +397,7 @@ static enum MHD_Result note_header(void *context, enum MHD_ValueKind kind, const
         {"X-Forwarded-Groups", &headers->groups},
     };
     (void)kind;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcasecmp(name, rows[i].name) == 0) {
             headers->is_repeated |= rows[i].value->data != NULL;
             *rows[i].value = slice_of(value);

@@ -62,7 +62,6 @@ struct status case_file_json(const struct rpc_case *casebook, struct buffer *out
     struct arena arena = {0};
     struct json_writer json = {.out = out};
     const struct rpc_case_observable *observables = casebook->observables.items;
-    const struct rpc_case_remark *notes = casebook->notes.items;
     struct ctim_pair *pairs =
         arena_try_alloc(&arena, casebook->observables.count + casebook->notes.count, sizeof *pairs);
     if (pairs == NULL) {
@@ -73,7 +72,7 @@ struct status case_file_json(const struct rpc_case *casebook, struct buffer *out
         pairs[i] = (struct ctim_pair){observables[i].type, observables[i].value};
     }
     for (size_t i = 0; i < casebook->notes.count; i++) {
-        texts[i] = (struct ctim_pair){slice_of("text"), notes[i].text};
+        texts[i] = (struct ctim_pair){slice_of("text"), casebook->notes.items[i].text};
     }
     const struct ctim_casebook file = {
         .title = casebook->title,
@@ -115,10 +114,9 @@ static bool put_row(struct buffer *out, const struct rpc_case_observable *observ
 struct status case_file_csv(const struct rpc_case *casebook, struct buffer *out)
 {
     static const char head[] = CSV_MARK "type,value,messages,last seen,added by,added,requests\r\n";
-    const struct rpc_case_observable *observables = casebook->observables.items;
     bool good = buffer_try_append(out, head, sizeof head - 1);
     for (size_t i = 0; i < casebook->observables.count && good; i++) {
-        good = put_row(out, &observables[i]);
+        good = put_row(out, &casebook->observables.items[i]);
     }
     return good ? OK : fail(STATUS_NO_MEMORY, "write a case");
 }

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "protocol/sighting.h"
 
@@ -24,7 +25,7 @@ static void put_row(struct json_writer *json, const char *name, const struct rpc
                                step->refused, step->threat,   step->threat_delivered};
     json_open(json, '[');
     json_put(json, slice_of(name));
-    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+    for (size_t i = 0; i < COUNT(counts); i++) {
         json_put_u64(json, counts[i]);
     }
     json_close(json, ']');
@@ -39,7 +40,7 @@ static void put_table(struct json_writer *json, const struct ctim_report *report
     json_key(json, "columns");
     json_open(json, '[');
     put_column(json, "direction", "string");
-    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+    for (size_t i = 0; i < COUNT(counts); i++) {
         put_column(json, counts[i], "integer");
     }
     json_close(json, ']');

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "protocol/delivery.h"
@@ -130,9 +131,9 @@ static void put_times(struct json_writer *json, uint64_t start_ms, uint64_t end_
     json_close(json, '}');
 }
 
-static struct slice text_item(const struct codec_list *list, size_t i)
+static struct slice text_item(const union codec_texts *list, size_t i)
 {
-    return ((const struct slice *)list->items)[i];
+    return list->items[i];
 }
 
 /* ---- Messages ---- */
@@ -158,7 +159,7 @@ static struct observable sent_recipient(const struct mail *mail, size_t index)
     if ((mail->withheld.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) { /* Also one without an "@". */
         return (struct observable){"email", {0}};
     }
-    return sent(mail, "email", text_item(&mail->record->recipients.any, index));
+    return sent(mail, "email", text_item(&mail->record->recipients, index));
 }
 
 /* The value of one of the record's observables as it is sent: a URL has no "user:password@". Empty
@@ -288,10 +289,9 @@ static void put_attachment_relations(struct json_writer *json, const struct mail
 
 static void put_content_relations(struct json_writer *json, const struct mail *mail)
 {
-    const struct record_observable *items = mail->record->observables.items;
 
     for (size_t i = 0; i < mail->record->observables.count; i++) {
-        if (slice_equal(items[i].type, slice_of("url"))) {
+        if (slice_equal(mail->record->observables.items[i].type, slice_of("url"))) {
             char room[RECORD_KEY_SIZE_MAX + 1];
             struct slice url = sent_value(mail, i, room);
             put_relation(json, (struct observable){"url", url}, "Contained_Within",
@@ -374,7 +374,7 @@ static const char *resolution_of(struct slice disposition)
         {MESSAGE_QUARANTINED, "contained"},
     };
 
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_equal(disposition, slice_of(message_disposition_name(rows[i].disposition)))) {
             return rows[i].resolution;
         }
@@ -478,7 +478,7 @@ struct status sighting_write(const struct sighting_key *key, const struct sighti
     struct arena arena = {0};
     struct message_record record;
 
-    if (key->kind == 0 || key->kind >= sizeof reporters / sizeof reporters[0]) {
+    if (key->kind == 0 || key->kind >= COUNT(reporters)) {
         return fail(STATUS_INVALID, "records of kind %" PRIu64 " have no form in Cisco XDR",
                     key->kind);
     }

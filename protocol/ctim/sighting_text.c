@@ -9,6 +9,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "protocol/delivery.h"
 #include "protocol/markdown.h"
 #include "protocol/record_judgement.h"
@@ -16,7 +17,6 @@
 /* Bytes before the notes on cuts. The cloud allows 5000 UTF-16 units. */
 #define DETAILS_SIZE_MAX 4000
 #define UTF8_SIZE_MAX 4
-#define SECOND_MS 1000
 
 bool sighting_is_challenge(const struct message_record *record)
 {

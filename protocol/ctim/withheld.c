@@ -11,6 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
 #include "protocol/link.h"
@@ -40,7 +41,7 @@ const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_S
     size_t size = 0;
 
     (void)snprintf(out, SIGHTING_OMITTED_SIZE, "nothing");
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
+    for (size_t i = 0; i < COUNT(omissions); i++) {
         if ((omitted & omissions[i].omission) != 0) {
             size += (size_t)snprintf(out + size, SIGHTING_OMITTED_SIZE - size, "%s%s",
                                      size > 0 ? "," : "", omissions[i].word);
@@ -51,7 +52,7 @@ const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_S
 
 static uint64_t omission_of(struct slice word)
 {
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
+    for (size_t i = 0; i < COUNT(omissions); i++) {
         if (slice_equal(word, slice_of(omissions[i].word))) {
             return omissions[i].omission;
         }
@@ -107,7 +108,7 @@ static bool begins_word(struct slice text, size_t at)
 static bool is_internal_name(struct slice host)
 {
     static const char *const endings[] = {".local", ".internal", ".home.arpa"};
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+    for (size_t i = 0; i < COUNT(endings); i++) {
         struct slice ending = slice_of(endings[i]);
         if (host.size > ending.size && has_at(host, host.size - ending.size, ending)) {
             return true;
@@ -168,7 +169,7 @@ static size_t internal_at(const struct withheld *withheld, struct slice text, si
     /* These also stand within names: "ip-10.1.2.3". */
     const struct slice addresses[] = {run_at(text, at, is_ipv4_byte),
                                       run_at(text, at, is_ipv6_byte)};
-    for (size_t i = 0; i < sizeof addresses / sizeof addresses[0]; i++) {
+    for (size_t i = 0; i < COUNT(addresses); i++) {
         if (addresses[i].size > strlen("::") && record_ip_is_internal(addresses[i])) {
             return addresses[i].size;
         }
@@ -234,7 +235,7 @@ static bool begins_value(struct slice text, size_t at)
 {
     static const size_t sizes[] = {1, 3};
     bool found = false;
-    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0] && at >= sizes[i]; i++) {
+    for (size_t i = 0; i < COUNT(sizes) && at >= sizes[i]; i++) {
         for (const char *mark = "=/#"; *mark != '\0'; mark++) {
             found = found || byte_at(text, at - sizes[i], *mark) == sizes[i];
         }
@@ -283,10 +284,9 @@ static size_t any_address_at(struct slice text, size_t at)
 
 static bool has_original(const struct message_record *record)
 {
-    const struct message_relation *relations = record->relations.items;
     bool found = false;
     for (size_t i = 0; i < record->relations.count; i++) {
-        found = found || !message_relation_leads_on(&relations[i]);
+        found = found || !message_relation_leads_on(&record->relations.items[i]);
     }
     return found;
 }
@@ -309,11 +309,10 @@ static size_t either_form_at(struct slice text, size_t at, struct slice address)
 
 static size_t listed_recipient_at(const struct message_record *record, struct slice text, size_t at)
 {
-    const struct slice *accepted = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items; /* Also of rejected ones. */
     size_t size = 0;
     for (size_t i = 0; i < record->recipients.count && size == 0; i++) {
-        size = either_form_at(text, at, accepted[i]);
+        size = either_form_at(text, at, record->recipients.items[i]);
     }
     for (size_t i = 0; i < record->outcomes.count && size == 0; i++) {
         size = either_form_at(text, at, outcomes[i].recipient);
@@ -402,7 +401,7 @@ static size_t encoded_recipient_at(const struct message_record *record, bool tak
     char decoded[RECORD_KEY_SIZE_MAX];
     const struct slice run = run_at(text, at, is_base64_byte);
     bool found = run.size > sizeof decoded;
-    for (size_t i = 0; i < sizeof encodings / sizeof encodings[0]; i++) {
+    for (size_t i = 0; i < COUNT(encodings); i++) {
         for (size_t offset = 0;
              offset < encodings[i].group_size && offset + ENCODED_SIZE_MIN <= run.size && !found;
              offset++) {
@@ -459,7 +458,7 @@ static size_t subject_at(const struct withheld *withheld, struct slice text, siz
         return 0;
     }
     const struct slice forms[] = {withheld->record->subject, withheld->record->subject_raw};
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; i < COUNT(forms); i++) {
         if (forms[i].size >= QUOTED_SUBJECT_SIZE_MIN && has_at(text, at, forms[i])) {
             return forms[i].size;
         }
@@ -480,7 +479,7 @@ static const struct {
 static size_t withheld_at(const struct withheld *withheld, struct slice text, size_t at,
                           uint64_t *found)
 {
-    for (size_t i = 0; i < sizeof finders / sizeof finders[0]; i++) {
+    for (size_t i = 0; i < COUNT(finders); i++) {
         bool applies = (withheld->omitted & finders[i].omission) != 0;
         size_t size = applies ? finders[i].size_at(withheld, text, at) : 0;
         if (size > 0) {
@@ -747,7 +746,7 @@ static bool names_internal_sender(struct slice verdict)
 {
     static const char *const rows[][2] = {
         {"SPF:", "@"}, {"DKIM:", "(d="}, {"DMARC:", "from domain "}, {"SDR:", "for domain: "}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_skip(&verdict, rows[i][0])) {
             (void)slice_take_until(&verdict, rows[i][1]);
             return is_internal_host(word_at(verdict, 0, is_name_byte));

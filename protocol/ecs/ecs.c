@@ -7,6 +7,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "protocol/header_address.h"
@@ -197,7 +198,7 @@ static void put_attachment(struct json_writer *json, const struct message_attach
     const struct slice values[] = {slice_after_last(attachment->name, '.'), attachment->sha256,
                                    attachment->name};
     json_open(json, '{');
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < COUNT(paths); i++) {
         if (values[i].size > 0) {
             move_to(&writer, paths[i]);
             json_put(json, values[i]);
@@ -210,13 +211,11 @@ static void put_attachment(struct json_writer *json, const struct message_attach
 static void put_email(struct writer *writer, const struct message_record *record)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
-    const struct message_attachment *attachments = record->attachments.items;
-    const struct slice *recipients = record->recipients.items;
     if (record->attachments.count > 0) {
         begin(writer, FIELD_EMAIL_ATTACHMENTS);
         json_open(writer->json, '[');
         for (size_t i = 0; i < record->attachments.count; i++) {
-            put_attachment(writer->json, &attachments[i]);
+            put_attachment(writer->json, &record->attachments.items[i]);
         }
         put_end(writer, FIELD_EMAIL_ATTACHMENTS);
     }
@@ -237,7 +236,8 @@ static void put_email(struct writer *writer, const struct message_record *record
     put_text(writer, FIELD_EMAIL_SENDER, normal_form(RECORD_KEY_SENDER, record->sender, room));
     put_text(writer, FIELD_EMAIL_SUBJECT, record->subject);
     for (size_t i = 0; i < record->recipients.count; i++) {
-        put_item(writer, FIELD_EMAIL_TO, normal_form(RECORD_KEY_RECIPIENT, recipients[i], room));
+        put_item(writer, FIELD_EMAIL_TO,
+                 normal_form(RECORD_KEY_RECIPIENT, record->recipients.items[i], room));
     }
     put_end(writer, FIELD_EMAIL_TO);
 }
@@ -246,7 +246,7 @@ static void put_email(struct writer *writer, const struct message_record *record
 static const char *outcome_of(const struct message_record *record)
 {
     static const char *const failures[] = {"dropped", "bounced", "rejected", "aborted"};
-    for (size_t i = 0; i < sizeof failures / sizeof failures[0]; i++) {
+    for (size_t i = 0; i < COUNT(failures); i++) {
         if (slice_is(record->disposition, failures[i])) {
             return "failure";
         }
@@ -306,19 +306,17 @@ static struct user split_user(struct slice logged)
 static void put_digests(struct writer *writer, enum field field,
                         const struct message_record *record)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     for (size_t i = 0; i < record->attachments.count; i++) {
-        put_item(writer, field, attachments[i].sha256);
+        put_item(writer, field, record->attachments.items[i].sha256);
     }
     put_end(writer, field);
 }
 
 static void put_files(struct writer *writer, const struct message_record *record)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     put_digests(writer, FIELD_FILE_SHA256, record);
     for (size_t i = 0; i < record->attachments.count; i++) {
-        put_item(writer, FIELD_FILE_NAME, attachments[i].name);
+        put_item(writer, FIELD_FILE_NAME, record->attachments.items[i].name);
     }
     put_end(writer, FIELD_FILE_NAME);
 }

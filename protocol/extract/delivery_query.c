@@ -21,6 +21,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/search_text.h"
 #include "protocol/search_terms.h"
@@ -95,7 +96,7 @@ static void make_plain(char *text)
         const char wide[] = {'\xef', (char)(0xbc + i / 64), (char)(0x80 + i % 64), '\0'};
         replace_all(text, wide, (char)(' ' + i));
     }
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; i < COUNT(marks); i++) {
         replace_all(text, marks[i][0], marks[i][1][0]);
     }
 }
@@ -121,7 +122,7 @@ static const char *find_key(struct slice name)
         {"message_id", "message_id"},
         {"message-id", "message_id"},
     };
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (slice_is_caseless(name, names[i][0])) {
             return names[i][1];
         }

@@ -7,6 +7,7 @@
 
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "plain_text.h"
 #include "protocol/pivot.h"
 #include "record/unicode_fold.h"
@@ -154,7 +155,7 @@ struct finding finding_of(struct slice word)
         enum finding_kind kind;
     } labels[] = {{"IP", FINDING_IP},   {"IPv4", FINDING_IP},       {"IPv6", FINDING_IP},
                   {"URL", FINDING_URL}, {"SHA256", FINDING_SHA256}, {"SHA-256", FINDING_SHA256}};
-    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+    for (size_t i = 0; i < COUNT(labels); i++) {
         struct slice rest = word;
         if (slice_skip_caseless(&rest, labels[i].text) &&
             slice_begins_among(rest, TEXT_LETTERS TEXT_DIGITS) &&

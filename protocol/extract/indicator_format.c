@@ -6,6 +6,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "catalogue/indicators.h"
 #include "indicator_json.h"
 #include "protocol/indicators.h"
@@ -103,7 +104,7 @@ struct status indicator_format_check(struct slice bytes)
         slice_begins_caseless(bytes, "\xD0\xCF\x11\xE0")) {
         return fail_as(STATUS_INVALID, CODED_INDICATORS_WORKBOOK());
     }
-    for (size_t i = 0; i < sizeof signatures / sizeof signatures[0]; i++) {
+    for (size_t i = 0; i < COUNT(signatures); i++) {
         if (slice_begins_caseless(bytes, signatures[i][0])) {
             return fail_as(STATUS_INVALID, CODED_INDICATORS_FORMAT(signatures[i][1]));
         }

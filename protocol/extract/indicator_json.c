@@ -17,6 +17,7 @@
 #include <ctype.h>
 #include <jansson.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/indicators.h"
 #include "indicator_list.h"
@@ -263,7 +264,7 @@ static void note_exclusions(struct document *document, const json_t *object)
     if (reason != NULL && is_listed(text_at(object, "type"), " observed-data ")) {
         exclude_all(document, json_object_get(object, "object_refs"), reason);
     }
-    for (size_t i = 0; i < sizeof recipients / sizeof recipients[0]; i++) {
+    for (size_t i = 0; i < COUNT(recipients); i++) {
         exclude_all(document, json_object_get(object, recipients[i]), recipients[i]);
     }
 }
@@ -391,7 +392,7 @@ static enum format format_of(const struct item *item)
 static bool is_envelope(const json_t *value)
 {
     bool found = json_is_array(value);
-    for (size_t i = 0; i < sizeof envelopes / sizeof envelopes[0]; i++) {
+    for (size_t i = 0; i < COUNT(envelopes); i++) {
         found = found || json_object_get(value, envelopes[i]) != NULL;
     }
     /* An attribute may carry its event, and observed data its objects. */
@@ -406,7 +407,7 @@ static const json_t *next_child(struct item *item)
         return json_array_get(item->value, item->next++);
     }
     const json_t *child = NULL;
-    while (child == NULL && item->next < sizeof envelopes / sizeof envelopes[0]) {
+    while (child == NULL && item->next < COUNT(envelopes)) {
         child = json_object_get(item->value, envelopes[item->next++]);
     }
     return child;

@@ -10,6 +10,7 @@
  */
 #include "indicator_list.h"
 
+#include "base/array.h"
 #include "indicator_cell.h"
 #include "indicator_columns.h"
 #include "protocol/csv_reader.h"
@@ -69,7 +70,7 @@ static bool is_defanged(struct slice text)
     static const char *const fangs[] = {"[.",  ".]",    "(.)", "{.}",  "[dot]", "(dot)",
                                         "[:]", "[://]", "[@]", "[at]", "hxxp"};
     bool found = false;
-    for (size_t i = 0; i < sizeof fangs / sizeof fangs[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(fangs) && !found; i++) {
         found = slice_has_caseless(text, fangs[i]);
     }
     return found;
@@ -329,13 +330,13 @@ struct status indicator_list_next(struct indicator_list *list, struct arena *are
         memcpy(items, cells.found.data, cells.found.size);
     }
     buffer_release(&cells.found);
-    *out = (struct indicator_entry){{items, count}, cells.unread, slice_of(mark)};
+    *out = (struct indicator_entry){{.items = items, .count = count}, cells.unread, slice_of(mark)};
     return OK;
 }
 
 /* ---- What was not read ---- */
 
-void indicator_unread_add(struct codec_list *unread, struct slice text)
+void indicator_unread_add(union codec_texts *unread, struct slice text)
 {
     struct slice *items = unread->items;
     size_t place = unread->count;

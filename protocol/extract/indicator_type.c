@@ -7,6 +7,7 @@
 
 #include <ctype.h>
 
+#include "base/array.h"
 #include "text_span.h"
 
 #define KIND(name) (1U << (unsigned)FINDING_##name)
@@ -59,7 +60,7 @@ unsigned indicator_type_kinds(struct slice type)
 {
     char buffer[INDICATOR_NAME_SIZE];
     const struct slice name = indicator_name(type, buffer);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (is_listed(name, rows[i].names)) {
             return rows[i].kinds;
         }

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
 #include "base/typed_text.h"
@@ -179,7 +180,7 @@ static bool is_relay_header(struct slice header)
                                         "Content-ID:"};
     const size_t colon = find(header, 0, ":");
     bool found = false;
-    for (size_t i = 0; i < sizeof names / sizeof names[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(names) && !found; i++) {
         found = slice_begins_caseless(header, names[i]);
     }
     return found && colon < header.size && memchr(header.data, ' ', colon) == NULL;
@@ -208,7 +209,7 @@ static size_t find_arrival(struct slice text)
 static size_t sender_mark_size(struct slice text)
 {
     static const char *const marks[] = {"smtp.mailfrom=", "client-ip=", "sender IP is "};
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; i < COUNT(marks); i++) {
         if (slice_begins_caseless(text, marks[i])) {
             return strlen(marks[i]);
         }

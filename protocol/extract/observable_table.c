@@ -5,6 +5,8 @@
  */
 #include "protocol/observable_table.h"
 
+#include "base/array.h"
+
 /* clang-format off */
 static const struct observable_row rows[] = {
     {"url", RECORD_KEY_URL, .keys = {RECORD_KEY_URL},
@@ -39,7 +41,7 @@ static const struct observable_row rows[] = {
 
 const struct observable_row *observable_row_find(struct slice type)
 {
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_equal(type, slice_of(rows[i].type))) {
             return &rows[i];
         }

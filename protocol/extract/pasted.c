@@ -54,7 +54,7 @@ struct finder {
 /* `part` is where the value stands in the plain text. A value that is sure in one place is sure. */
 static void add(struct finder *finder, struct slice value, struct slice part, const char *doubt)
 {
-    struct codec_list *list = &finder->out->found;
+    union list_of_rpc_found *list = &finder->out->found;
     struct rpc_found *rows = list->items;
     struct record_observable one = {0};
     if (value.size == 0 || failed(pivot_normalise(slice_of(observable_type_of_value(value)), value,

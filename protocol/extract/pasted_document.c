@@ -5,6 +5,7 @@
  */
 #include "protocol/pasted_document.h"
 
+#include "base/array.h"
 #include "catalogue/indicators.h"
 #include "finding.h"
 #include "indicator_list.h"
@@ -21,7 +22,7 @@ static bool is_about_indicators(struct status refusal, struct slice text)
         return slice_has(text, "\"indicator--") || slice_has(text, "\"bundle--") ||
                slice_has(text, "\"to_ids\"");
     }
-    for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+    for (size_t i = 0; i < COUNT(formats); i++) {
         if (strstr(refusal.message, formats[i]) != NULL) {
             return true;
         }
@@ -56,15 +57,14 @@ static void add(struct rpc_pivot_found *found, struct rpc_found one)
         found->more = true;
         return;
     }
-    ((struct rpc_found *)found->found.items)[found->found.count++] = one;
+    found->found.items[found->found.count++] = one;
 }
 
 static void add_entry(struct pasted_document *document, const struct indicator_entry *entry,
                       struct arena *arena)
 {
     for (size_t i = 0; i < entry->indicators.count; i++) {
-        struct record_observable one =
-            ((const struct record_observable *)entry->indicators.items)[i];
+        struct record_observable one = entry->indicators.items[i];
         if (!slice_equal(one.type, slice_of("email")) &&
             failed(pivot_normalise(one.type, one.value, arena, &one))) {
             add_unread(document, one.value);
@@ -167,7 +167,7 @@ static void read_csv(struct slice text, struct arena *arena, struct pasted_docum
         mark_doubts(&out->found, text, arena);
         pivot_find(arena_copy(arena, buffer_slice(&prose)), arena, &words);
         for (size_t i = 0; i < words.found.count; i++) {
-            add(&out->found, ((const struct rpc_found *)words.found.items)[i]);
+            add(&out->found, words.found.items[i]);
         }
         out->found.more |= words.more;
     }

@@ -5,11 +5,11 @@
  */
 #include "plain_text.h"
 
+#include "base/array.h"
 #include "protocol/pivot.h"
 #include "record/unicode_fold.h"
 #include "text_span.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ALPHANUMERIC TEXT_LETTERS TEXT_DIGITS
 #define FULL_WIDTH_SHIFT 0xFEE0U
 #define KANA_FIRST 0x3041U

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "catalogue/search_text.h"
 #include "search_pattern.h"
 #include "search_value.h"
@@ -88,7 +89,7 @@ bool search_key_is_near(struct slice name)
 
 static size_t guess_keys(struct slice name, const char *names, struct slice out[2])
 {
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+    for (size_t i = 0; i < COUNT(synonyms); i++) {
         if (find_words(synonyms[i][1], name, out, slice_equal) > 0) {
             return find_words(names, slice_of(synonyms[i][0]), out, slice_equal);
         }

@@ -358,9 +358,9 @@ static bool needs_recipient(const struct search_term *term, const struct message
     return needs;
 }
 
-static bool names_any(const struct search_term *term, struct codec_list addresses)
+static bool names_any(const struct search_term *term, union codec_texts addresses)
 {
-    const struct message_record alone = {.recipients.any = addresses};
+    const struct message_record alone = {.recipients = addresses};
     bool found = false;
     for (size_t i = 0; addresses.count > 0 && !found && i < term->count; i++) {
         const struct search_choice *choice = &term->choices[i];
@@ -375,7 +375,7 @@ static bool has_passing_recipient(const struct comparison *comparison,
                                   const struct search_term *term)
 {
     struct slice addresses[MESSAGE_RECIPIENTS_MAX];
-    struct codec_list passing = {.items = addresses};
+    union codec_texts passing = {.items = addresses};
     bool found = false;
     for (size_t i = 0; !found && i < comparison->count; i++) {
         if (passes(comparison, comparison->recipients[i].result)) {

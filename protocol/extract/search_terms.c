@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/requests.h"
 #include "catalogue/search_text.h"
@@ -164,7 +165,7 @@ bool search_phrase_matches(const struct message_record *message, struct slice ph
     char buffers[2][RECORD_KEY_SIZE_MAX];
     const struct slice letters = keep_letters(phrase, buffers[0]);
     bool found = false;
-    for (size_t i = 0; !found && i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; !found && i < COUNT(texts); i++) {
         found = slice_contains(keep_letters(texts[i], buffers[1]), letters);
     }
     return found;

@@ -19,6 +19,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/search_text.h"
 #include "finding.h"
@@ -132,7 +133,7 @@ static const char *find_key(struct slice name, bool has_value)
     const char *const words[] = {since_key, until_key, key_row_get(RECORD_KEY_REASON)->text_name,
                                  key_row_get(RECORD_KEY_EXTENSION)->text_name,
                                  key_row_get(RECORD_KEY_SIZE)->text_name};
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         if (slice_is_caseless(name, words[i])) {
             return has_value && slice_equal(name, slice_of(words[i])) ? words[i] : NULL;
         }
@@ -526,11 +527,11 @@ static bool skip_subject_mark(struct slice *subject, struct slice *skipped_tag)
     const struct slice word = slice_between(subject->data, end_of_word(subject->data, end));
     struct slice rest = slice_after(*subject, word.size);
     bool found = false;
-    for (size_t i = 0; !found && i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; !found && i < COUNT(marks); i++) {
         found = slice_is_caseless(word, marks[i]);
     }
     const bool is_tag = !found;
-    for (size_t i = 0; !found && i < sizeof brackets / sizeof brackets[0]; i++) {
+    for (size_t i = 0; !found && i < COUNT(brackets); i++) {
         if (slice_begins(*subject, brackets[i][0])) {
             rest = *subject;
             const struct slice tag = slice_take_until(&rest, brackets[i][1]);

@@ -9,8 +9,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/search_text.h"
 #include "protocol/pivot.h"
 #include "protocol/record_judgement.h"
@@ -21,7 +23,6 @@
 #include "search_pattern.h"
 #include "search_refusal.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define KEY_KINDS_MAX 3
 
 /* ---- Keys ---- */
@@ -252,7 +253,6 @@ struct slice search_value_refang(struct slice text, struct arena *arena)
 
 /* ---- Times ---- */
 
-#define DAY_MS UINT64_C(86400000)
 #define AGO_DIGITS_MAX 4
 
 /* "90m", "2h" or "7d". */

@@ -5,6 +5,7 @@
  */
 #include "stix_pattern.h"
 
+#include "base/array.h"
 #include "text_span.h"
 
 #define NAME_BYTES TEXT_LETTERS TEXT_DIGITS "-_"
@@ -138,7 +139,7 @@ static struct slice type_of_path(struct slice path)
     char buffer[INDICATOR_NAME_SIZE];
     const size_t excess = path.size > sizeof buffer ? path.size - sizeof buffer : 0;
     const struct slice name = indicator_name(slice_after(path, excess), buffer);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_begins_caseless(path, rows[i].object) && slice_ends_caseless(name, rows[i].end)) {
             return slice_of(rows[i].type);
         }

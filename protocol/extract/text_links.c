@@ -5,6 +5,7 @@
  */
 #include "protocol/text_links.h"
 
+#include "base/array.h"
 #include "finding.h"
 #include "plain_text.h"
 #include "protocol/link.h"
@@ -103,7 +104,7 @@ static bool may_have_link(struct slice passage)
 {
     static const char *const signs[] = {"//", "/]", "\\/", "／", "ww", "WW", "ｗｗ"};
     bool found = false;
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(signs) && !found; i++) {
         found = passage.size > strlen("www.") && slice_has(passage, signs[i]);
     }
     return found;

@@ -6,21 +6,20 @@
 #include "protocol/answer_notes.h"
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/imports.h"
 #include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "catalogue/search_notes.h"
 #include "protocol/affected.h"
 #include "protocol/cases.h"
-#include "protocol/deliveries.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
+#include "protocol/schema/deliveries.h"
 #include "protocol/search_terms.h"
 #include "protocol/triage.h"
 #include "protocol/wave.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 /* A campaign may have begun so long before the first of its messages that is stored. */
 #define CAMPAIGN_LEAD_MS DAY_MS
@@ -203,8 +202,7 @@ static void note_triage(struct answer *answer)
     const struct rpc_triage *triage = answer->result;
     note_people(answer, triage->complete, triage->limited, triage->unnamed);
     if (triage->found && triage->reported < triage->mails.count) {
-        note_file_links(answer,
-                        (const struct rpc_reported_mail *)triage->mails.items + triage->reported);
+        note_file_links(answer, triage->mails.items + triage->reported);
     }
 }
 
@@ -240,10 +238,9 @@ static void note_indicators(struct answer *answer)
 static void note_case(struct answer *answer)
 {
     const struct rpc_case *casebook = answer->result;
-    const struct rpc_case_observable *observables = casebook->observables.items;
     uint64_t seen_ms = 0;
     for (size_t i = 0; i < casebook->observables.count; i++) {
-        seen_ms = earlier(seen_ms, observables[i].last_seen_ms);
+        seen_ms = earlier(seen_ms, casebook->observables.items[i].last_seen_ms);
     }
     if (seen_ms != 0) {
         need_from(answer, earlier(seen_ms, casebook->created_ms), CAMPAIGN_LEAD_MS);

@@ -49,7 +49,7 @@ static struct coded_draft read_text(struct slice family, struct slice text, stru
                                     struct coded_argument values[CODED_VALUES_MAX])
 {
     size_t count = 0;
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; i < COUNT(forms); i++) {
         if (slice_is(family, forms[i].family) &&
             read_form(slice_of(forms[i].form), text, arena, values, &count)) {
             return (struct coded_draft){forms[i].code, values, count};
@@ -96,7 +96,7 @@ const char *audit_action_of(struct slice command)
 
 bool audit_action_exists(struct slice action)
 {
-    for (size_t row = 0; row < sizeof actions / sizeof actions[0]; row++) {
+    for (size_t row = 0; row < COUNT(actions); row++) {
         if (slice_is(action, actions[row].action)) {
             return true;
         }

@@ -15,10 +15,10 @@
 #include "protocol/record_action.h"
 #include "protocol/record_judgement.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_result.h"
 #include "protocol/record_verdict.h"
 #include "protocol/remedy.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ADDRESSES_SHOWN 3
 /* A longer value would be cut, and lose its "and 12 more". */
 #define ADDRESSES_SIZE_MAX (CODED_VALUE_SIZE_MAX - 32)
@@ -32,7 +32,7 @@ static void append(union list_of_coded *list, struct arena *arena, const struct 
 }
 
 /* "a, b, c and 12 more". */
-static struct slice join_texts(struct codec_list list, size_t count_max, uint64_t unlisted,
+static struct slice join_texts(union codec_texts list, size_t count_max, uint64_t unlisted,
                                struct arena *arena)
 {
     const struct slice *texts = list.items;
@@ -77,10 +77,10 @@ static const char *later_code(const struct record_result *result)
     if (has_state(result, DELIVERY_HANDED_ON)) {
         return CODE_RESULT_HANDED_ON;
     }
-    if (slice_is(result->cause, "expired")) {
+    if (slice_is(result->cause, RESULT_CAUSE_EXPIRED)) {
         return result->quarantine.size > 0 ? CODE_RESULT_EXPIRED_IN : CODE_RESULT_EXPIRED;
     }
-    return slice_is(result->cause, "removed") ? CODE_RESULT_REMOVED : NULL;
+    return slice_is(result->cause, RESULT_CAUSE_REMOVED) ? CODE_RESULT_REMOVED : NULL;
 }
 
 static const char *disposition_code(const struct record_result *result)
@@ -153,7 +153,7 @@ static union list_of_coded remarks_of(const struct record_result *result, struct
         append(&list, arena, CODED_MESSAGE_STRIPPED());
     }
     if (result->aliases.count > 0) {
-        const struct slice aliases = join_texts(result->aliases.any, ADDRESSES_SHOWN, 0, arena);
+        const struct slice aliases = join_texts(result->aliases, ADDRESSES_SHOWN, 0, arena);
         append(&list, arena, CODED_MESSAGE_ALIASES(aliases));
     }
     if (has_state(result, DELIVERY_MAYBE_HELD)) {
@@ -221,7 +221,8 @@ static struct slice name_spam_hold(const struct message_record *record, struct s
     (void)snprintf(text, sizeof text, "\"%.*s\"", SLICE_ARG(logged));
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
         if (slice_has(record->quarantine_events.items[i].text, text)) {
-            is_policy = slice_is(record->quarantine_events.items[i].action, "quarantined");
+            is_policy =
+                slice_is(record->quarantine_events.items[i].action, QUARANTINE_STEP_QUARANTINED);
         }
     }
     (void)snprintf(text, sizeof text, QUARANTINE_POLICY_MARK "%.*s", SLICE_ARG(logged));
@@ -248,7 +249,7 @@ static struct slice name_hold(const struct message_record *record, struct slice 
 static const char *const alarming[] = {"virus", "malware", "phishing",  "outbreak", "link",
                                        "spam",  "suspect", "unscanned", "unclear"};
 
-static struct slice find_alarming(struct codec_list findings)
+static struct slice find_alarming(union codec_texts findings)
 {
     for (size_t i = 0; i < COUNT(alarming); i++) {
         if (slices_have(findings.items, findings.count, slice_of(alarming[i]))) {
@@ -266,8 +267,9 @@ static void add_judgement(struct rpc_record *row, struct slice alarm, union list
         append(list, arena,
                judgement->casebook != 0 ? CODED_SCAN_JUDGED_IN_CASE(judgement->casebook)
                                         : CODED_SCAN_JUDGED_IN_ALERT(judgement->alert));
-        row->main_finding =
-            slice_is(alarm, "virus") || slice_is(alarm, "malware") ? alarm : slice_of("phishing");
+        row->main_finding = slice_is(alarm, "virus") || slice_is(alarm, "malware")
+                                ? alarm
+                                : slice_of(SCAN_FINDING_PHISHING);
     }
 }
 
@@ -287,21 +289,21 @@ static void add_scan(struct rpc_record *row, struct arena *arena)
         append(&list, arena, CODED_SCAN_NO_VIRUS());
     }
     if (row->findings.count > 0) {
-        row->main_finding = alarm.size > 0 ? alarm : *(const struct slice *)row->findings.items;
+        row->main_finding = alarm.size > 0 ? alarm : *row->findings.items;
         append(&list, arena, CODED_SCAN_FOUND(join_texts(row->findings, SIZE_MAX, 0, arena)));
     }
     if (said[VERDICT_UNKNOWN_FILE]) {
         append(&list, arena, CODED_SCAN_UNKNOWN_FILE(row->record.attachments.count));
     }
     add_judgement(row, alarm, &list, arena);
-    row->scan = list.any;
+    row->scan = list;
 }
 
 void result_words_add(struct rpc_record *row, struct arena *arena)
 {
     add_scan(row, arena);
     for (size_t i = 0; i < row->results.count; i++) {
-        struct record_result *result = (struct record_result *)row->results.items + i;
+        struct record_result *result = row->results.items + i;
         if (record_form_of(&row->record)->kind == RECORD_WEB) {
             result->what = coded_make(arena, CODED_WEB_RESULT(result->disposition));
             result->why = result_words_cause(result->cause, result->name, arena);

@@ -27,7 +27,7 @@ static bool is_formula(struct slice text)
         "\xEF\xBC\x8D",
         "\xEF\xBC\xA0",
     };
-    for (size_t i = 0; i < sizeof begins / sizeof begins[0]; i++) {
+    for (size_t i = 0; i < COUNT(begins); i++) {
         if (slice_begins(text, begins[i])) {
             return true;
         }
@@ -63,12 +63,11 @@ bool csv_text(struct buffer *out, struct slice text, const char *end)
 bool csv_recipients(struct buffer *out, const struct message_record *record)
 {
     const struct slice *accepted = record->recipients.items;
-    const struct message_outcome *outcomes = record->outcomes.items;
     const size_t count = record->recipients.count;
     uint64_t named = 0;
     bool done = true;
     for (size_t i = 0; i < count + record->outcomes.count && done; i++) {
-        struct slice name = i < count ? accepted[i] : outcomes[i - count].recipient;
+        struct slice name = i < count ? accepted[i] : record->outcomes.items[i - count].recipient;
         if (name.size > 0 && (i < count || !slices_have_caseless(accepted, count, name))) {
             done = buffer_try_print(out, "%s%.*s", named > 0 ? ", " : "", SLICE_ARG(name));
             named++;
@@ -83,10 +82,10 @@ bool csv_recipients(struct buffer *out, const struct message_record *record)
 
 bool csv_verdicts(struct buffer *out, const struct message_record *record)
 {
-    const struct slice *verdicts = record->verdicts.items;
     bool done = true;
     for (size_t i = 0; i < record->verdicts.count && done; i++) {
-        done = buffer_try_print(out, "%s%.*s", i > 0 ? " | " : "", SLICE_ARG(verdicts[i]));
+        done = buffer_try_print(out, "%s%.*s", i > 0 ? " | " : "",
+                                SLICE_ARG(record->verdicts.items[i]));
     }
     return done;
 }

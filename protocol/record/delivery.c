@@ -6,6 +6,7 @@
 #include "protocol/delivery.h"
 
 #include "base/array.h"
+#include "base/units.h"
 #include "protocol/record_action.h"
 #include "protocol/record_alias.h"
 #include "protocol/record_making.h"
@@ -13,7 +14,7 @@
 #include "protocol/record_removals.h"
 #include "protocol/record_route.h"
 
-#define HOLD_MS (DELIVERY_HOLD_DAYS * UINT64_C(86400000))
+#define HOLD_MS (DELIVERY_HOLD_DAYS * DAY_MS)
 
 const char *delivery_state_name(enum delivery_state state)
 {

@@ -8,10 +8,9 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Encodings of one value, one upon the other. */
 #define ENCODINGS_MAX 3

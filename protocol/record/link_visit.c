@@ -5,6 +5,7 @@
  */
 #include "protocol/link_visit.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/link.h"
 #include "protocol/record_danger.h"
@@ -65,7 +66,7 @@ static bool loads_picture(const struct message_record *record, struct slice path
         return slice_is(request->content, REQUEST_CONTENT_PICTURE);
     }
     bool found = false;
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(endings) && !found; i++) {
         found = slice_ends_caseless(path, endings[i]);
     }
     return found;

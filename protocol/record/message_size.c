@@ -8,7 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#include "base/array.h"
+
 #define KB UINT64_C(1024)
 #define MB (KB * KB)
 

@@ -131,9 +131,8 @@ static struct status check_lists(const struct message_record *record)
             return fail_as(STATUS_INVALID, CODED_RECORD_HASH_INVALID());
         }
     }
-    const struct record_observable *observables = record->observables.items;
     for (size_t i = 0; i < record->observables.count; i++) {
-        const struct status status = check_observable(&observables[i]);
+        const struct status status = check_observable(&record->observables.items[i]);
         if (failed(status)) {
             return status;
         }

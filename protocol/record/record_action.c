@@ -35,10 +35,9 @@ static bool may_name_quarantine(struct slice text, const struct message_action *
 
 static bool concerns(const struct message_action *action, struct slice recipient)
 {
-    const struct slice *recipients = action->recipients.items;
     bool found = action->recipients.count == 0;
     for (size_t i = 0; !found && i < action->recipients.count; i++) {
-        found = slice_compare_caseless(recipients[i], recipient) == 0;
+        found = slice_compare_caseless(action->recipients.items[i], recipient) == 0;
     }
     return found;
 }
@@ -81,9 +80,8 @@ static bool is_held_again(const struct message_record *record, const struct mess
 const struct message_action *message_action_ending(const struct message_record *record,
                                                    const struct message_outcome *hold)
 {
-    const struct message_action *actions = record->actions.items;
     for (size_t i = record->actions.count; i > 0; i--) {
-        const struct message_action *action = &actions[i - 1];
+        const struct message_action *action = &record->actions.items[i - 1];
         if (concerns(action, hold->recipient) && (slice_is(action->action, MESSAGE_DELETED) ||
                                                   (may_name_quarantine(hold->response, action) &&
                                                    !is_held_again(record, action, hold)))) {
@@ -132,9 +130,8 @@ static bool follows_release(const struct message_record *record,
 const struct message_action *message_action_behind(const struct message_record *record,
                                                    const struct message_outcome *outcome)
 {
-    const struct message_action *actions = record->actions.items;
     for (size_t i = record->actions.count; i > 0; i--) {
-        const struct message_action *action = &actions[i - 1];
+        const struct message_action *action = &record->actions.items[i - 1];
         const bool is_deleted = slice_is(action->action, MESSAGE_DELETED);
         if (is_deleted == is_deletion(outcome) && concerns(action, outcome->recipient) &&
             (is_deleted || follows_release(record, action, outcome))) {

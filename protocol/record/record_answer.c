@@ -68,30 +68,27 @@ static bool answers_address(struct slice address, struct slice text)
 static bool answers_person(const struct message_record *record, enum record_key_kind kind,
                            struct slice text)
 {
-    const struct slice *recipients = record->recipients.items;
-    const struct message_outcome *outcomes = record->outcomes.items;
     bool found =
         kind != RECORD_KEY_RECIPIENT && (answers_address(record->sender, text) ||
                                          answers_address(sender_strip_batv(record->sender), text));
     for (size_t i = 0; kind != RECORD_KEY_SENDER && !found && i < record->recipients.count; i++) {
-        found = answers_address(recipients[i], text);
+        found = answers_address(record->recipients.items[i], text);
     }
     for (size_t i = 0; kind != RECORD_KEY_SENDER && !found && i < record->outcomes.count; i++) {
-        found = answers_address(outcomes[i].recipient, text);
+        found = answers_address(record->outcomes.items[i].recipient, text);
     }
     return found;
 }
 
 static bool answers_network(const struct message_record *record, struct slice text)
 {
-    const struct record_observable *observables = record->observables.items;
     struct network network;
     bool found = false;
     if (!network_parse(text, &network)) {
         return false;
     }
     for (size_t i = 0; !found && i < record->observables.count; i++) {
-        found = network_has(observables[i].value, &network);
+        found = network_has(record->observables.items[i].value, &network);
     }
     return found;
 }
@@ -99,12 +96,11 @@ static bool answers_network(const struct message_record *record, struct slice te
 /* The key of "tar.gz" is "gz". */
 static bool answers_extension(const struct message_record *record, struct slice text)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     char of_question[RECORD_KEY_SIZE_MAX + 1];
     char of_name[RECORD_KEY_SIZE_MAX + 1];
     const struct slice ending = record_file_name_fold(text, of_question);
     for (size_t i = 0; i < record->attachments.count; i++) {
-        const struct slice name = record_file_name_fold(attachments[i].name, of_name);
+        const struct slice name = record_file_name_fold(record->attachments.items[i].name, of_name);
         if (name.size > ending.size &&
             ((const char *)name.data)[name.size - ending.size - 1] == '.' &&
             slice_equal(slice_part(name, name.size - ending.size, name.size), ending)) {

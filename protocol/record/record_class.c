@@ -46,7 +46,7 @@ static enum record_class class_of_verdict(const struct message_record *record, s
         {"marketing", CLASS_GRAYMAIL}, {"link", CLASS_THREAT},    {"unclear", CLASS_UNCLEAR},
     };
     struct slice found = slice_of(record_finding(record, index));
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_equal(found, slice_of(rows[i].found))) {
             return rows[i].class;
         }
@@ -195,11 +195,11 @@ bool record_has_passed_on(const struct message_record *record, struct slice find
 
 bool record_is_replaced(const struct message_record *record)
 {
-    const struct slice *verdicts = record->verdicts.items;
     bool is_replaced = record->relations.count > 0 && gave_up_all_recipients(record);
     for (size_t i = 0; is_replaced && i < record->verdicts.count; i++) {
-        is_replaced = class_of_verdict(record, i) == CLASS_CLEAN ||
-                      record_has_passed_on(record, slice_of(record_verdict_class(verdicts[i])));
+        is_replaced =
+            class_of_verdict(record, i) == CLASS_CLEAN ||
+            record_has_passed_on(record, slice_of(record_verdict_class(record->verdicts.items[i])));
     }
     return is_replaced;
 }

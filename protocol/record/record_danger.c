@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/containment.h"
 #include "catalogue/message_actions.h"
@@ -78,7 +79,7 @@ struct coded danger_warning(struct arena *arena, struct danger danger)
                 {danger.is_judged, CODED_DANGER_PHISHING()},
                 {danger.alert.number != 0, CODED_DANGER_REPORTED(danger.alert.number)},
                 {danger.is_unchecked, CODED_DANGER_UNJUDGED()}};
-    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
+    for (size_t i = 0; i < COUNT(more); i++) {
         if (more[i].applies) {
             return coded_make(arena, verdict != NULL
                                          ? CODED_DANGER_IN_ALERT(verdict, more[i].phrase)

@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "message_size.h"
 #include "network.h"
@@ -46,8 +47,6 @@
 
 /* Lengths, in letters, by which the beginnings of names are stored. */
 static const size_t mailbox_lengths[] = {16, 8, 4, 2};
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 _Static_assert(RECORD_KEY_KIND_END < 64, "a collector has a bit for each kind");
 
@@ -437,15 +436,14 @@ static void collect_user_names(struct collector *to, struct slice user)
 
 static void collect_results(struct collector *to, const struct message_record *record)
 {
-    const struct slice *verdicts = record->verdicts.items;
-    const struct message_outcome *outcomes = record->outcomes.items;
     collect(to, RECORD_KEY_DISPOSITION, record->disposition);
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        collect(to, RECORD_KEY_DISPOSITION, outcomes[i].disposition);
+        collect(to, RECORD_KEY_DISPOSITION, record->outcomes.items[i].disposition);
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         collect(to, RECORD_KEY_VERDICT, slice_of(record_finding(record, i)));
-        collect(to, RECORD_KEY_VERDICT, slice_of(record_verdict_second_class(verdicts[i])));
+        collect(to, RECORD_KEY_VERDICT,
+                slice_of(record_verdict_second_class(record->verdicts.items[i])));
     }
     if (record_judgement(record) != NULL) {
         collect(to, RECORD_KEY_VERDICT, slice_of("phishing"));
@@ -532,7 +530,6 @@ static void collect_recipient_domains(struct collector *to, struct slice address
 /* The sender's domain is usually an observable, and then it has its keys already. */
 static void collect_sender(struct collector *to, const struct message_record *record)
 {
-    const struct record_observable *observables = record->observables.items;
     struct slice name = record_mailbox_of(record->sender);
     const struct slice untagged = sender_strip_batv(record->sender);
     collect_mailbox(to, record->sender);
@@ -544,7 +541,7 @@ static void collect_sender(struct collector *to, const struct message_record *re
     }
     struct slice domain = slice_part(record->sender, name.size + 1, record->sender.size);
     for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(observables[i].value, domain)) {
+        if (slice_equal(record->observables.items[i].value, domain)) {
             return;
         }
     }
@@ -610,7 +607,6 @@ static bool collect_from_domain(struct collector *to, struct slice logged)
 /* The header itself, SDR and DMARC may each name it. */
 static void collect_from_domains(struct collector *to, const struct message_record *record)
 {
-    const struct slice *verdicts = record->verdicts.items;
     const struct slice address = header_address(record->from);
     bool has_domain =
         collect_from_domain(to, record_address_domain(address)) && header_is_plain(record->from);
@@ -619,7 +615,8 @@ static void collect_from_domains(struct collector *to, const struct message_reco
     }
     has_domain |= collect_from_domain(to, record->from_domain);
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        has_domain |= collect_from_domain(to, record_verdict_from_domain(verdicts[i]));
+        has_domain |=
+            collect_from_domain(to, record_verdict_from_domain(record->verdicts.items[i]));
     }
     if (!has_domain && should_have_headers(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FROM_DOMAIN));
@@ -628,7 +625,6 @@ static void collect_from_domains(struct collector *to, const struct message_reco
 
 static void collect_tls(struct collector *to, const struct message_record *record)
 {
-    const struct slice *protocols = record->tls_out.items;
     const struct slice not_logged = slice_of(RECORD_TLS_NOT_LOGGED);
     const struct slice arrival = slice_of(record_tls_in(record));
     if (!slice_equal(arrival, not_logged)) {
@@ -638,7 +634,7 @@ static void collect_tls(struct collector *to, const struct message_record *recor
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_IN));
     }
     for (size_t i = 0; i < record->tls_out.count; i++) {
-        collect(to, RECORD_KEY_TLS_OUT, slice_of(record_tls_term(protocols[i])));
+        collect(to, RECORD_KEY_TLS_OUT, slice_of(record_tls_term(record->tls_out.items[i])));
     }
     if (record_tls_out_is_missing(record)) {
         collect(to, RECORD_KEY_TLS_OUT, not_logged);
@@ -665,15 +661,13 @@ static bool lacks_recipients(const struct message_record *record)
 /* `cut` does not tell which limit was exceeded, so a list counts as cut if it has no space for another item. */
 static void collect_cut(struct collector *to, const struct message_record *record)
 {
-    const struct record_observable *observables = record->observables.items;
-    const struct slice *verdicts = record->verdicts.items;
     bool is_line_cut = false;
     size_t size = 0;
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        is_line_cut |= slice_equal(verdicts[i], slice_of(RECORD_VERDICT_LINE_CUT));
+        is_line_cut |= slice_equal(record->verdicts.items[i], slice_of(RECORD_VERDICT_LINE_CUT));
     }
     for (size_t i = 0; i < record->observables.count; i++) {
-        size += observables[i].value.size;
+        size += record->observables.items[i].value.size;
     }
     if (is_line_cut || record->observables.count == RECORD_OBSERVABLES_MAX ||
         size + RECORD_KEY_SIZE_MAX > OBSERVABLES_SIZE_MAX) {
@@ -747,17 +741,15 @@ static void collect_each_recipient(struct collector *to, const struct message_re
 
 static void collect_files(struct collector *to, const struct message_record *record)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     for (size_t i = 0; i < record->attachments.count; i++) {
-        collect_name(to, RECORD_KEY_FILE, attachments[i].name);
+        collect_name(to, RECORD_KEY_FILE, record->attachments.items[i].name);
     }
 }
 
 static void collect_extensions(struct collector *to, const struct message_record *record)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     for (size_t i = 0; i < record->attachments.count; i++) {
-        collect_extension(to, attachments[i].name, true);
+        collect_extension(to, record->attachments.items[i].name, true);
     }
 }
 

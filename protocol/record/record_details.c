@@ -11,8 +11,6 @@
 #include "base/text.h"
 #include "protocol/record_fact.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 /* "DLP violation. Severity: LOW (Risk Factor: 15). DLP policy match: 'PCI-DSS'.", as in the samples of Elastic's
  * integration. A name may have apostrophes. */
 static struct slice read_dlp_policy(struct slice rest)

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/record_removals.h"
 
 #define SHAPE_FLAG .kind = CODEC_BOOL, .limit = 1
@@ -45,8 +46,7 @@ static const struct codec_field message_fields[] = {
                                  .of = &request_codec,
                                  .meaning = "What only a web request has."},
 };
-_Static_assert(sizeof message_fields / sizeof *message_fields <= CODEC_FIELDS_MAX,
-               "the decoder has a bit for each field");
+_Static_assert(COUNT(message_fields) <= CODEC_FIELDS_MAX, "the decoder has a bit for each field");
 const struct codec message_record_codec =
     CODEC(struct message_record, "message_record", message_fields);
 

@@ -72,7 +72,7 @@ void record_add_caption(struct message_record *record, struct arena *arena)
     const struct proxy_request *request = &record->request;
     char text[MESSAGE_TEXT_SIZE_MAX + RECORD_KEY_SIZE_MAX + 2];
     if (record_is_file_verdict(record) && record->verdicts.count > 0) {
-        record->subject = *(const struct slice *)record->verdicts.items;
+        record->subject = *record->verdicts.items;
     }
     if (record_is_failed_connection(record) && record->deliveries.count > 0) {
         (void)snprintf(text, sizeof(text), "TLS to %.*s failed (DCID %llu)",

@@ -13,6 +13,7 @@
 #include <idn2.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/record.h"
 #include "record_derived.h"
@@ -215,7 +216,7 @@ static const char *default_port(const char *url, size_t size)
 {
     static const char *const schemes[][2] = {
         {"http://", ":80"}, {"https://", ":443"}, {"ftp://", ":21"}};
-    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
+    for (size_t i = 0; i < COUNT(schemes); i++) {
         size_t scheme_size = strlen(schemes[i][0]);
         if (size > scheme_size && memcmp(url, schemes[i][0], scheme_size) == 0) {
             return schemes[i][1];
@@ -472,7 +473,7 @@ static size_t unify_url(char *url, size_t size)
         slice_of(old.rest.size == 0 || begins_with_one_of(old.rest, "?#") ? "/" : ""),
         old.rest,
     };
-    (void)join(parts, sizeof parts / sizeof parts[0], RECORD_KEY_SIZE_MAX, url, &size);
+    (void)join(parts, COUNT(parts), RECORD_KEY_SIZE_MAX, url, &size);
     return size;
 }
 
@@ -484,7 +485,7 @@ static size_t unify_address(char *address, size_t size)
     const struct slice mailbox = record_mailbox_of(old);
     const struct slice parts[] = {unicode_lower(mailbox, name, sizeof name), slice_of("@"),
                                   unify_host(slice_part(old, mailbox.size + 1, size), host)};
-    (void)join(parts, sizeof parts / sizeof parts[0], MESSAGE_ADDRESS_SIZE_MAX, address, &size);
+    (void)join(parts, COUNT(parts), MESSAGE_ADDRESS_SIZE_MAX, address, &size);
     return size;
 }
 
@@ -560,7 +561,7 @@ static struct slice older_url(struct slice url, char *out)
                                   slice_of(default_port(url.data, url.size)), split.rest};
     size_t size = 0;
     if (split.port.size == 0) {
-        (void)join(parts, sizeof parts / sizeof parts[0], RECORD_KEY_SIZE_MAX, out, &size);
+        (void)join(parts, COUNT(parts), RECORD_KEY_SIZE_MAX, out, &size);
     }
     return (struct slice){.data = out, .size = size};
 }
@@ -629,7 +630,7 @@ bool record_ip_is_internal(struct slice ip)
     if (family == AF_INET6 && (IN6_IS_ADDR_UNSPECIFIED(&v6) || IN6_IS_ADDR_LOOPBACK(&v6))) {
         return true;
     }
-    for (size_t i = 0; i < sizeof(internal_ranges) / sizeof(internal_ranges[0]); i++) {
+    for (size_t i = 0; i < COUNT(internal_ranges); i++) {
         if (internal_ranges[i].family == family && in_range(&internal_ranges[i], address)) {
             return true;
         }

@@ -11,6 +11,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_verdict.h"
@@ -109,7 +110,7 @@ static bool read_quarantine(struct names *names, struct slice text)
         "enqueued for transfer to centralized quarantine ",
         "enqueued for transfer to centralized policy quarantine ",
     };
-    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+    for (size_t i = 0; i < COUNT(prefixes); i++) {
         if (slice_skip_caseless(&text, prefixes[i])) {
             add(names, RECORD_NAME_QUARANTINE, take_name(&text, " ("));
             read_holding_filter(names, text);
@@ -150,11 +151,10 @@ static void read_outcome(struct names *names, struct slice disposition, struct s
 static void read_actions(struct names *names, const struct message_record *record)
 {
     const struct slice *verdicts = record->verdicts.items;
-    const struct quarantine_event *events = record->quarantine_events.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     const struct message_relation *relations = record->relations.items;
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
-        (void)read_quarantine(names, events[i].text);
+        (void)read_quarantine(names, record->quarantine_events.items[i].text);
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         if (verdicts[i].size > 0 && *(const char *)verdicts[i].data == 'q') {
@@ -182,12 +182,12 @@ size_t record_names(const struct message_record *record, enum record_name_kind k
                     struct slice out[RECORD_NAMES_MAX])
 {
     struct names names = {.kind = kind, .items = out};
-    const struct slice *verdicts = record->verdicts.items;
     switch (kind) {
     case RECORD_NAME_THREAT:
         add(&names, kind, record->request.threat);
         for (size_t i = 0; i < record->verdicts.count; i++) {
-            read_threats(&names, record_finding(record, i) != NULL ? verdicts[i] : slice_of(""));
+            read_threats(&names, record_finding(record, i) != NULL ? record->verdicts.items[i]
+                                                                   : slice_of(""));
         }
         break;
     case RECORD_NAME_POLICY: add(&names, kind, record->policy); break;

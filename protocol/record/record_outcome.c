@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "protocol/record_action.h"
 #include "protocol/record_route.h"
@@ -43,7 +44,7 @@ bool message_disposition_asked(struct slice word, enum message_disposition *out)
         {"denied", MESSAGE_REJECTED},   {MESSAGE_REJECTED_MAIL, MESSAGE_REJECTED},
         {"rewritten", MESSAGE_SPLIT},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_equal(word, slice_of(rows[i].shown))) {
             *out = rows[i].stored;
             return true;
@@ -93,7 +94,7 @@ static int compare_claims(const struct message_outcome *left, const struct messa
     const int of_final[] = {by_weight, by_detail, by_time};
     const int of_open[] = {by_time, by_weight, 0};
     const int *orders = ranks[l].is_final ? of_final : of_open;
-    for (size_t i = 0; i < sizeof of_final / sizeof of_final[0]; i++) {
+    for (size_t i = 0; i < COUNT(of_final); i++) {
         if (orders[i] != 0) {
             return orders[i];
         }
@@ -135,9 +136,8 @@ static int compare_places(const void *left, const void *right)
 
 static bool has_relation(const struct message_record *record, const char *name)
 {
-    const struct message_relation *relations = record->relations.items;
     for (size_t i = 0; i < record->relations.count; i++) {
-        if (slice_equal(relations[i].relation, slice_of(name))) {
+        if (slice_equal(record->relations.items[i].relation, slice_of(name))) {
             return true;
         }
     }
@@ -151,8 +151,8 @@ static bool went_on_as_others(const struct message_record *record)
 
 bool message_relation_is_to_copy(const struct message_relation *relation)
 {
-    return slice_equal(relation->relation, slice_of("split_into")) ||
-           slice_equal(relation->relation, slice_of("rewritten_as"));
+    return slice_equal(relation->relation, slice_of(RELATION_KIND_SPLIT_INTO)) ||
+           slice_equal(relation->relation, slice_of(RELATION_KIND_REWRITTEN_AS));
 }
 
 static const struct message_relation *find_relation(const struct message_record *record,
@@ -192,7 +192,8 @@ bool message_is_made_from(const struct message_record *made, const struct messag
 {
     const struct message_relation *to_source = find_relation(made, source->mid, false);
     const bool is_named = find_relation(source, made->mid, true) != NULL;
-    if (to_source != NULL && slice_equal(to_source->relation, slice_of("generated_from"))) {
+    if (to_source != NULL &&
+        slice_equal(to_source->relation, slice_of(RELATION_KIND_GENERATED_FROM))) {
         return may_have_generated(source, made);
     }
     if (made->start_ms > source->last_ms + MAKING_DELAY_MAX_MS) {
@@ -209,10 +210,9 @@ bool message_was_rewritten(const struct message_record *record)
 bool message_has_disposition(const struct message_record *record,
                              enum message_disposition disposition)
 {
-    const struct message_outcome *outcomes = record->outcomes.items;
     bool found = message_disposition_is(record->disposition, disposition);
     for (size_t i = 0; !found && i < record->outcomes.count; i++) {
-        found = message_disposition_is(outcomes[i].disposition, disposition);
+        found = message_disposition_is(record->outcomes.items[i].disposition, disposition);
     }
     return found;
 }
@@ -346,10 +346,9 @@ bool message_event_holds(const struct message_record *record, size_t index)
 
 const struct quarantine_event *message_last_hold(const struct message_record *record)
 {
-    const struct quarantine_event *events = record->quarantine_events.items;
     for (size_t i = record->quarantine_events.count; i > 0; i--) {
         if (message_event_holds(record, i - 1)) {
-            return &events[i - 1];
+            return &record->quarantine_events.items[i - 1];
         }
     }
     return NULL;
@@ -497,11 +496,10 @@ static void pair_up(const union list_of_message_outcome *list, size_t second, en
 /* Whether the record has replaced this recipient by the members of an alias. */
 static bool is_alias_in(const struct message_record *record, struct slice address)
 {
-    const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     bool is_alias = false;
     for (size_t i = 0; !record->cut && !is_alias && i < record->recipients.count; i++) {
-        is_alias = slice_equal(recipients[i], address);
+        is_alias = slice_equal(record->recipients.items[i], address);
     }
     for (size_t i = 0; is_alias && i < record->outcomes.count; i++) {
         is_alias = !slice_equal(outcomes[i].recipient, address);

@@ -7,10 +7,9 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/record_outcome.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 struct reason_row {
     const char *text;

@@ -14,7 +14,6 @@
 #include "protocol/record_verdict.h"
 #include "record_reason.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define HTTP_PROXY_LOGIN 407
 #define HTTP_LOGIN 401
 
@@ -64,10 +63,10 @@ static struct record_result result_of_request(const struct message_record *recor
     };
     if (slice_is(record->disposition, "rejected") &&
         (request->status == HTTP_PROXY_LOGIN || request->status == HTTP_LOGIN)) {
-        result.cause = slice_of("login");
+        result.cause = slice_of(RESULT_CAUSE_LOGIN);
     } else if (slice_is(record->disposition, "aborted")) {
-        result.cause = slice_of("unreachable");
-    } else if (slice_is(result.cause, "malware")) {
+        result.cause = slice_of(RESULT_CAUSE_UNREACHABLE);
+    } else if (slice_is(result.cause, RESULT_CAUSE_MALWARE)) {
         result.name = first_name(record, RECORD_NAME_THREAT);
     }
     return result;
@@ -115,24 +114,25 @@ static void explain_stop(const struct message_record *record, struct record_resu
 {
     const struct message_record alone = {.disposition = result->disposition,
                                          .response = result->response};
-    const bool is_held = slice_is(result->disposition, "quarantined");
+    const bool is_held = slice_is(result->disposition, MESSAGE_DISPOSITION_QUARANTINED);
     result->name = first_name(&alone, RECORD_NAME_FILTER);
     result->cause = find_cause(result->response, responses, COUNT(responses));
     if (result->cause.size == 0 && result->name.size > 0) {
-        result->cause = slice_of("filter");
+        result->cause = slice_of(RESULT_CAUSE_FILTER);
     } else if (result->cause.size == 0 && is_held && slice_is(result->quarantine, "Spam")) {
         result->cause = cause_of_spam_hold(record);
         result->response = (struct slice){0};
     } else if (result->cause.size == 0 && is_held) {
         result->cause = find_cause(hold_reason(result->response), holds, COUNT(holds));
     }
-    if (slice_is(result->cause, "virus") || slice_is(result->cause, "malware")) {
+    if (slice_is(result->cause, RESULT_CAUSE_VIRUS) ||
+        slice_is(result->cause, RESULT_CAUSE_MALWARE)) {
         result->name = first_name(record, RECORD_NAME_THREAT);
-    } else if (slice_is(result->cause, "sender_group")) {
+    } else if (slice_is(result->cause, RESULT_CAUSE_SENDER_GROUP)) {
         result->name = record->sender_group;
     }
     /* A sender group has a score in its text. CEF says only "To POLICY". */
-    if ((result->cause.size > 0 && !slice_is(result->cause, "sender_group")) ||
+    if ((result->cause.size > 0 && !slice_is(result->cause, RESULT_CAUSE_SENDER_GROUP)) ||
         (is_held && slice_begins_caseless(result->response, "To "))) {
         result->response = (struct slice){0};
     }
@@ -172,7 +172,8 @@ static struct slice remote_answer(struct slice response)
 static void explain_passage(const struct delivery *delivery, struct record_result *result)
 {
     if (delivery->state == DELIVERY_REMOVED || delivery->may_be_removed) {
-        result->cause = slice_of(delivery->may_be_removed ? "maybe_removed" : "removed");
+        result->cause =
+            slice_of(delivery->may_be_removed ? RESULT_CAUSE_MAYBE_REMOVED : RESULT_CAUSE_REMOVED);
     } else if (delivery->was_released) {
         result->cause = slice_of(MESSAGE_RELEASED);
         result->quarantine = delivery->quarantine;
@@ -209,7 +210,7 @@ struct record_result delivery_result(const struct delivery *delivery)
         delivery->is_stripped && (delivery_has_arrived(delivery) || delivery_may_be_held(delivery));
     if (delivery->action != NULL) {
         result.action = *delivery->action;
-        result.action.recipients = (struct codec_list){0};
+        result.action.recipients = (union codec_texts){0};
     }
     switch (delivery->state) {
     case DELIVERY_DELIVERED:
@@ -250,8 +251,7 @@ static void add_addresses(struct record_result *result, const struct delivery *d
 {
     union codec_texts *aliases = &result->aliases;
     if (delivery->outcome.recipient.size > 0) {
-        ((struct slice *)result->recipients.items)[result->recipients.count++] =
-            delivery->outcome.recipient;
+        result->recipients.items[result->recipients.count++] = delivery->outcome.recipient;
     }
     for (size_t i = 0; i < delivery->aliases.count && aliases->count < MESSAGE_ALIASES_MAX; i++) {
         if (aliases->items == NULL) {
@@ -263,7 +263,7 @@ static void add_addresses(struct record_result *result, const struct delivery *d
     }
 }
 
-struct codec_list delivery_results(union delivery_list deliveries, struct arena *arena)
+union list_of_record_result delivery_results(union delivery_list deliveries, struct arena *arena)
 {
     struct record_result *results = arena_alloc(arena, deliveries.count, sizeof *results);
     size_t count = 0;
@@ -281,24 +281,24 @@ struct codec_list delivery_results(union delivery_list deliveries, struct arena 
         results[at].at_ms = number_max(results[at].at_ms, result.at_ms);
         add_addresses(&results[at], &deliveries.items[i], arena);
     }
-    return (struct codec_list){results, count};
+    return (union list_of_record_result){.items = results, .count = count};
 }
 
 void record_results(const struct message_record *record, struct arena *arena,
-                    struct codec_list *out)
+                    union list_of_record_result *out)
 {
     *out = delivery_results(record_deliveries(record, clock_now_ms(), arena), arena);
 }
 
 void record_findings(const struct message_record *record, struct arena *arena,
-                     struct codec_list *out)
+                     union codec_texts *out)
 {
-    const struct slice *verdicts = record->verdicts.items;
     struct slice *findings = arena_alloc(arena, 2 * record->verdicts.count, sizeof *findings);
-    *out = (struct codec_list){.items = findings};
+    *out = (union codec_texts){.items = findings};
     for (size_t i = 0; i < 2 * record->verdicts.count; i++) {
-        const char *finding = i % 2 == 0 ? record_finding(record, i / 2)
-                                         : record_verdict_second_class(verdicts[i / 2]);
+        const char *finding = i % 2 == 0
+                                  ? record_finding(record, i / 2)
+                                  : record_verdict_second_class(record->verdicts.items[i / 2]);
         if (finding != NULL && !slices_have(findings, out->count, slice_of(finding))) {
             findings[out->count++] = slice_of(finding);
         }

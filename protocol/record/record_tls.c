@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/record_outcome.h"
 
 const char *record_tls_term(struct slice protocol)
@@ -20,7 +21,7 @@ const char *record_tls_term(struct slice protocol)
     if (blank != NULL) {
         protocol.size = (size_t)(blank - (const char *)protocol.data);
     }
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (slice_equal(protocol, slice_of(rows[i][0]))) {
             return rows[i][1];
         }
@@ -64,7 +65,7 @@ static bool is_made_by_gateway(const struct message_record *record)
     }
     for (size_t i = 0; i < record->relations.count; i++) {
         if (!message_relation_is_to_copy(&relations[i])) {
-            return slice_equal(relations[i].relation, slice_of("generated_from"));
+            return slice_equal(relations[i].relation, slice_of(RELATION_KIND_GENERATED_FROM));
         }
     }
     return record->started || record->complete;

@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 /* The first row that fits counts. */
@@ -144,7 +145,7 @@ const char *record_verdict_class(struct slice verdict)
     const char *after_word = skip_word(at, end);
     /* Unrolled, those letters of each row are constants. This runs several times for each verdict. */
 #pragma GCC unroll 128
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         const char *begins = rows[i].begins;
         if (*begins == '*' ? fits_row(after_word, end, begins + 1) : fits_row(at, end, begins)) {
             return rows[i].class;
@@ -275,7 +276,7 @@ const char *record_verdict_second_class(struct slice verdict)
     }
     const char *end = (const char *)verdict.data + verdict.size;
     bool is_phishing = false;
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (!fits(verdict.data, end, rows[i].begins)) {
             continue;
         }
@@ -289,7 +290,7 @@ const char *record_verdict_second_class(struct slice verdict)
 
 bool record_verdict_is_class(struct slice word)
 {
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].class != NULL && slice_equal(word, slice_of(rows[i].class))) {
             return true;
         }
@@ -329,10 +330,9 @@ struct slice record_verdict_from_domain(struct slice verdict)
 
 struct slice record_logged_from_domain(const struct message_record *record)
 {
-    const struct slice *verdicts = record->verdicts.items;
     struct slice domain = record->from_domain;
     for (size_t i = 0; domain.size == 0 && i < record->verdicts.count; i++) {
-        domain = record_verdict_from_domain(verdicts[i]);
+        domain = record_verdict_from_domain(record->verdicts.items[i]);
     }
     return domain;
 }

@@ -9,10 +9,9 @@
 #include <stdlib.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
-
-#define HOUR_MS UINT64_C(3600000)
 
 /* The digest's size. Senders choose parts of the texts, and must not be able to make two keys collide. */
 #define DIGEST_BYTES 16U
@@ -51,7 +50,7 @@ static struct holding holding_of(const struct delivery *delivery, struct arena *
     holding.place = result.quarantine;
     holding.cause = result.cause;
     /* A reason that muster has no word for is given in the log's words. */
-    holding.reason = slice_is(result.cause, "filter") ? result.name : result.response;
+    holding.reason = slice_is(result.cause, RESULT_CAUSE_FILTER) ? result.name : result.response;
     if (delivery->state == DELIVERY_MAYBE_EXPIRED) {
         const uint64_t since_ms = delivery->at_ms != 0 ? delivery->at_ms : record->last_ms;
         holding.expiry_ms = HOUR_MS * 24 * DELIVERY_HOLD_DAYS +

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "record_derived.h"
@@ -22,7 +23,7 @@ static const struct {
     {'a', MESSAGE_ABORTED}, {'x', MESSAGE_DROPPED},     {'d', MESSAGE_DELIVERED},
     {'b', MESSAGE_BOUNCED},
 };
-#define STATE_COUNT (sizeof states / sizeof states[0])
+#define STATE_COUNT COUNT(states)
 #define STATE_FIRST_FINAL 2U
 
 struct entry {
@@ -241,7 +242,7 @@ static size_t join_addresses(struct entries *all)
 }
 
 /* One that a line cannot hold is no address, and is left out. */
-static void add_outcomes(const struct codec_list *list, struct entries *out)
+static void add_outcomes(const union list_of_message_outcome *list, struct entries *out)
 {
     const struct message_outcome *outcomes = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -370,10 +371,10 @@ void roster_expand(struct message_record *record, struct arena *arena)
     message_record_settle(record);
 }
 
-void roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
-                 struct arena *arena)
+void roster_fold(struct message_record *record, struct slice other,
+                 const union list_of_message_outcome *more, struct arena *arena)
 {
-    const struct codec_list none = {0};
+    const union list_of_message_outcome none = {0};
     size_t size;
     const size_t counts[] = {count_lines(record->roster, &size), count_lines(other, &size)};
     more = more != NULL ? more : &none;
@@ -382,7 +383,7 @@ void roster_fold(struct message_record *record, struct slice other, const struct
                              sizeof *all.items)};
     read_lines(record->roster, counts[0], arena, &all);
     read_lines(other, counts[1], arena, &all);
-    add_outcomes(&record->outcomes.any, &all);
+    add_outcomes(&record->outcomes, &all);
     add_outcomes(more, &all);
     join_numbers(&all);
     const size_t named = join_addresses(&all);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <utf8proc.h>
 
+#include "base/array.h"
 #include "unicode_repertoire.h"
 
 _Static_assert(UTF8PROC_VERSION_MAJOR * 100 + UTF8PROC_VERSION_MINOR >= 207, "it knows Unicode 14");
@@ -16,8 +17,6 @@ struct range {
     uint32_t first;
     uint32_t last;
 };
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static bool is_in(uint32_t letter, const struct range *ranges, size_t count)
 {

@@ -10,6 +10,8 @@
 
 #include <stddef.h>
 
+#include "base/array.h"
+
 /* clang-format off */
 static const uint32_t edges[] = {
     0x378, 0x37A, 0x380, 0x384, 0x38B, 0x38C, 0x38D, 0x38E, 0x3A2, 0x3A3, 0x530, 0x531, 0x557,
@@ -145,7 +147,7 @@ static const uint32_t edges[] = {
 bool unicode_in_repertoire(uint32_t code_point)
 {
     size_t low = 0;
-    size_t high = sizeof edges / sizeof edges[0];
+    size_t high = COUNT(edges);
     while (low < high) {
         size_t middle = low + (high - low) / 2;
         if (edges[middle] <= code_point) {

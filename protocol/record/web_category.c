@@ -8,6 +8,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/record_result.h"
 
@@ -80,7 +81,7 @@ static const char *const rows[][3] = {
 
 static struct slice translate(struct slice text, size_t from, size_t to)
 {
-    for (size_t i = 0; text.size > 0 && i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; text.size > 0 && i < COUNT(rows); i++) {
         if (slice_is_caseless(text, rows[i][from])) {
             return slice_of(rows[i][to]);
         }

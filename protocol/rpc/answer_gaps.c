@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "catalogue/notes.h"
 
 static struct rpc_missing join_missing(struct rpc_missing all, struct rpc_missing one)
@@ -37,7 +38,7 @@ void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one)
     *all = one;
 }
 
-struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct arena *arena)
+union list_of_rpc_note answer_gaps_notes(const struct rpc_freshness *gaps, struct arena *arena)
 {
     const struct rpc_deleted deleted = gaps->deleted;
     const struct rpc_missing missing = gaps->missing;
@@ -60,8 +61,8 @@ struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct are
         {gaps->lacks_reply_address, CODED_LACKS_REPLY_ADDRESS(reply_search)},
         {gaps->lone_scans > 0, CODED_LONE_SCANS(gaps->lone_scans)},
     };
-    struct codec_list notes = gaps->notes;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    union list_of_rpc_note notes = gaps->notes;
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].applies) {
             note_list_add(&notes, arena, rows[i].note);
         }
@@ -79,11 +80,11 @@ bool rpc_deleted_text(struct rpc_deleted deleted, char out[RPC_DELETED_TEXT_SIZE
 {
     struct arena arena = {0};
     struct buffer text = {0};
-    const struct codec_list notes =
+    const union list_of_rpc_note notes =
         answer_gaps_notes(&(struct rpc_freshness){.deleted = deleted}, &arena);
     out[0] = '\0';
     for (size_t i = 0; i < notes.count; i++) {
-        const char *words = ((const struct rpc_note *)notes.items)[i].text.data;
+        const char *words = notes.items[i].text.data;
         buffer_print(&text, "%.*s%s", (int)strcspn(words, "\n"), words,
                      i + 1 < notes.count ? "; " : ".");
     }

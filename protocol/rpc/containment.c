@@ -7,11 +7,11 @@
 
 #include "base/array.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/containment.h"
 #include "catalogue/refusals.h"
 #include "catalogue/removal.h"
 
-#define DAY_MS UINT64_C(86400000)
 /* Attackers give a link up within weeks, and a gateway's dictionary is small. */
 #define LINK_DAYS 90
 #define NO_GROUP SIZE_MAX
@@ -48,13 +48,11 @@ struct decider {
 
 const struct rpc_held_copy *containment_find_copy(const struct rpc_wave_plan *plan, size_t index)
 {
-    const struct rpc_held_copy *own = plan->copies.items;
-    const struct rpc_held_copy *nearby = plan->nearby_copies.items;
     if (index < plan->copies.count) {
-        return &own[index];
+        return &plan->copies.items[index];
     }
     index -= plan->copies.count;
-    return index < plan->nearby_copies.count ? &nearby[index] : NULL;
+    return index < plan->nearby_copies.count ? &plan->nearby_copies.items[index] : NULL;
 }
 
 static bool has_type(const struct rpc_choice *choice, struct slice type)
@@ -82,7 +80,8 @@ static void init_copy(struct decider *decider, size_t index)
             row->aside = decider->groups[i].nearby;
         }
     }
-    row->located = slice_is(copy->state, "found") || slice_is(copy->state, "guessed");
+    row->located =
+        slice_is(copy->state, HELD_STATE_FOUND) || slice_is(copy->state, HELD_STATE_GUESSED);
     row->can_tick = row->located && !is_barred(decider, copy);
 }
 
@@ -151,7 +150,8 @@ static void tick_as_planned(const struct decider *decider)
     for (size_t i = 0; i < decider->out->copies.count; i++) {
         const struct copy_state *state = &decider->copies[i];
         tick_copy(decider, i,
-                  !state->is_nearby && (takes_all || slice_is(state->copy->state, "found")));
+                  !state->is_nearby &&
+                      (takes_all || slice_is(state->copy->state, HELD_STATE_FOUND)));
     }
     for (size_t i = 0; i < decider->plan->groups.count; i++) {
         const struct rpc_wave_group *group = &decider->groups[i];
@@ -166,14 +166,14 @@ static void tick_as_planned(const struct decider *decider)
 static bool take_tick(const struct decider *decider, const struct rpc_tick *tick)
 {
     const struct rpc_decision *out = decider->out;
-    if (slice_is(tick->what, "group") && tick->index < out->groups.count) {
+    if (slice_is(tick->what, TICK_TARGET_GROUP) && tick->index < out->groups.count) {
         tick_group(decider, tick->index, tick->on);
-    } else if (slice_is(tick->what, "copy") && tick->index < out->copies.count) {
+    } else if (slice_is(tick->what, TICK_TARGET_COPY) && tick->index < out->copies.count) {
         tick_message(decider, decider->copies[tick->index].copy, tick->on);
-    } else if (slice_is(tick->what, "block") && tick->index < out->blocks.count) {
+    } else if (slice_is(tick->what, TICK_TARGET_BLOCK) && tick->index < out->blocks.count) {
         out->blocks.items[tick->index].ticked = tick->on;
         decider->is_block_explicit[tick->index] = true;
-    } else if (slice_is(tick->what, "expiry") && tick->index < out->blocks.count) {
+    } else if (slice_is(tick->what, TICK_TARGET_EXPIRY) && tick->index < out->blocks.count) {
         decider->block_days[tick->index] = tick;
     } else {
         return false;
@@ -199,8 +199,8 @@ static struct coded explain_copy(const struct decider *decider, size_t index)
 {
     const struct rpc_decided_row *row = &decider->out->copies.items[index];
     const struct rpc_held_copy *copy = decider->copies[index].copy;
-    const bool is_guess = slice_is(copy->state, "guessed") && !copy->sure;
-    const bool has_no_access = slice_is(copy->state, "no_access");
+    const bool is_guess = slice_is(copy->state, HELD_STATE_GUESSED) && !copy->sure;
+    const bool has_no_access = slice_is(copy->state, HELD_STATE_NO_ACCESS);
     const struct {
         bool applies;
         const struct coded_draft *phrase;
@@ -210,14 +210,14 @@ static struct coded explain_copy(const struct decider *decider, size_t index)
         {stays_held(decider, index), CODED_CHOICE_STAYS_HELD(copy->also_in)},
         {is_guess && row->ticked, CODED_CHOICE_GUESS_TICKED()},
         {is_guess, CODED_CHOICE_GUESS()},
-        {slice_is(copy->state, "gone"), CODED_CHOICE_GONE()},
+        {slice_is(copy->state, HELD_STATE_GONE), CODED_CHOICE_GONE()},
         {has_no_access && copy->quarantine.size > 0, CODED_CHOICE_NO_ACCESS()},
         {has_no_access, CODED_CHOICE_NO_QUARANTINE()},
         {decider->choice->guessed && decider->copies[index].is_nearby && !row->aside &&
              !row->ticked && copy->sure,
          CODED_CHOICE_BEYOND_SEARCH()},
     };
-    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
+    for (size_t i = 0; i < COUNT(reasons); i++) {
         if (reasons[i].applies) {
             return coded_make(decider->arena, reasons[i].phrase);
         }
@@ -239,8 +239,8 @@ static void decide_copies(const struct decider *decider)
         row->detail = explain_copy(decider, i);
         row->warns = stays_held(decider, i);
         out->copy_count += row->planned;
-        out->left_count +=
-            counts && !row->planned && !row->aside && !slice_is(state->copy->state, "gone");
+        out->left_count += counts && !row->planned && !row->aside &&
+                           !slice_is(state->copy->state, HELD_STATE_GONE);
         if (state->group != NO_GROUP) {
             struct rpc_decided_group *group = &out->groups.items[state->group];
             group->ticked |= row->ticked;
@@ -263,7 +263,7 @@ static bool is_suggested_mail_ticked(const struct decider *decider)
     }
     for (size_t i = 0; i < decider->plan->copies.count; i++) {
         if (!decider->out->copies.items[i].ticked &&
-            slice_is(decider->copies[i].copy->state, "found")) {
+            slice_is(decider->copies[i].copy->state, HELD_STATE_FOUND)) {
             return false;
         }
     }
@@ -276,7 +276,7 @@ static uint64_t days_of(const struct decider *decider, size_t index)
     if (decider->block_days[index] != NULL) {
         return decider->block_days[index]->days;
     }
-    const bool is_link = slice_is(decider->blocks[index].type, "url");
+    const bool is_link = slice_is(decider->blocks[index].type, BLOCK_TYPE_URL);
     return is_link && choice->links_expire && choice->expires_ms == 0 ? LINK_DAYS : 0;
 }
 
@@ -312,7 +312,7 @@ static void list_items(const struct decider *decider, uint64_t now_ms)
         const uint64_t usual_ms = decider->block_days[i] == NULL ? decider->choice->expires_ms : 0;
         if (row->planned) {
             items[out->items.count++] = (struct rpc_remedy_item){
-                .what = slice_of("block"),
+                .what = slice_of(BATCH_STEP_BLOCK),
                 .type = decider->blocks[i].type,
                 .value = decider->blocks[i].value,
                 .expires_ms = row->days > 0 ? now_ms + row->days * DAY_MS : usual_ms};
@@ -344,7 +344,8 @@ static bool is_group_chosen(const struct decider *decider, size_t group)
             decider->copies[i].group != group || !is_barred(decider, decider->copies[i].copy);
     }
     for (size_t i = 0; i < ticks.count; i++) {
-        is_chosen |= slice_is(ticks.items[i].what, "group") && ticks.items[i].index == group;
+        is_chosen |=
+            slice_is(ticks.items[i].what, TICK_TARGET_GROUP) && ticks.items[i].index == group;
     }
     return is_chosen && decider->is_group_ticked[group];
 }
@@ -518,7 +519,7 @@ static struct status read_options(const struct rpc_choice *choice, enum held *he
 {
     static const char *const types[] = {"email", "from", "domain", "url"};
     for (size_t i = 0; i < choice->block_types.count; i++) {
-        if (!texts_have(types, sizeof types / sizeof types[0], choice->block_types.items[i])) {
+        if (!texts_have(types, COUNT(types), choice->block_types.items[i])) {
             return fail_as(STATUS_INVALID, CODED_CHOICE_TYPE_UNKNOWN());
         }
     }

@@ -54,19 +54,20 @@ static bool widen(struct coded *kept, const struct coded *other)
 }
 
 /* Replace the note at `index`, or append one there. */
-static void put(struct codec_list *notes, struct arena *arena, size_t index,
+static void put(union list_of_rpc_note *notes, struct arena *arena, size_t index,
                 const struct coded *coded, bool is_incomplete)
 {
     const struct coded copy = coded_copy(arena, coded);
     struct rpc_note *items = arena_alloc(arena, notes->count + 1, sizeof *items);
     for (size_t i = 0; i < notes->count; i++) {
-        items[i] = ((const struct rpc_note *)notes->items)[i];
+        items[i] = notes->items[i];
     }
     items[index] = (struct rpc_note){copy.code, copy.values, copy.text, is_incomplete};
-    *notes = (struct codec_list){items, notes->count + (index == notes->count)};
+    *notes =
+        (union list_of_rpc_note){.items = items, .count = notes->count + (index == notes->count)};
 }
 
-static void merge_one(struct codec_list *notes, struct arena *arena, struct coded coded,
+static void merge_one(union list_of_rpc_note *notes, struct arena *arena, struct coded coded,
                       bool is_incomplete)
 {
     const struct rpc_note *items = notes->items;
@@ -88,18 +89,20 @@ static void merge_one(struct codec_list *notes, struct arena *arena, struct code
     }
 }
 
-void note_list_add(struct codec_list *notes, struct arena *arena, const struct coded_draft *draft)
+void note_list_add(union list_of_rpc_note *notes, struct arena *arena,
+                   const struct coded_draft *draft)
 {
     merge_one(notes, arena, coded_make(arena, draft), false);
 }
 
-void note_list_add_incomplete(struct codec_list *notes, struct arena *arena,
+void note_list_add_incomplete(union list_of_rpc_note *notes, struct arena *arena,
                               const struct coded_draft *draft)
 {
     merge_one(notes, arena, coded_make(arena, draft), true);
 }
 
-void note_list_merge(struct codec_list *notes, struct arena *arena, struct codec_list more)
+void note_list_merge(union list_of_rpc_note *notes, struct arena *arena,
+                     union list_of_rpc_note more)
 {
     const struct rpc_note *items = more.items;
     for (size_t i = 0; i < more.count; i++) {
@@ -107,7 +110,7 @@ void note_list_merge(struct codec_list *notes, struct arena *arena, struct codec
     }
 }
 
-static bool print_rows(struct codec_list notes, bool are_incomplete, struct buffer *out)
+static bool print_rows(union list_of_rpc_note notes, bool are_incomplete, struct buffer *out)
 {
     const struct rpc_note *items = notes.items;
     struct arena arena = {0};
@@ -127,7 +130,7 @@ static bool print_rows(struct codec_list notes, bool are_incomplete, struct buff
 }
 
 /* The errors come last, where a script looks for them. */
-bool note_list_csv(struct codec_list notes, struct buffer *out)
+bool note_list_csv(union list_of_rpc_note notes, struct buffer *out)
 {
     return print_rows(notes, false, out) && print_rows(notes, true, out);
 }

@@ -47,10 +47,9 @@ static bool print_row(struct buffer *out, struct slice list, const struct rpc_af
 
 bool affected_csv_rows(struct buffer *out, const struct rpc_affected_list *list)
 {
-    const struct rpc_affected_row *rows = list->rows.items;
     bool done = true;
     for (size_t i = 0; i < list->rows.count && done; i++) {
-        done = print_row(out, list->list, &rows[i]);
+        done = print_row(out, list->list, &list->rows.items[i]);
     }
     return done;
 }

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "protocol/wave.h"
 
 uint64_t wave_people(const struct rpc_wave *wave, const char *list)
@@ -29,7 +30,7 @@ struct slice wave_list_title(struct slice list)
         {"same_host", "Connected to the host, at an unknown page"},
         {"replied", "Replied"},
     };
-    for (size_t i = 0; i < sizeof titles / sizeof titles[0]; i++) {
+    for (size_t i = 0; i < COUNT(titles); i++) {
         if (slice_equal(list, slice_of(titles[i][0]))) {
             return slice_of(titles[i][1]);
         }

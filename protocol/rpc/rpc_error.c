@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "protocol/protocol.h"
 
 int rpc_exit_code(enum rpc_error error)
@@ -69,5 +70,5 @@ enum status_code rpc_status_of_error(uint64_t error)
     if (error >= RPC_REFUSED) {
         return STATUS_REFUSED;
     }
-    return error < sizeof(codes) / sizeof(codes[0]) ? codes[error] : STATUS_IO;
+    return error < COUNT(codes) ? codes[error] : STATUS_IO;
 }

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
 #include "protocol/containment.h"
@@ -38,7 +39,7 @@ static const struct row {
 
 static const struct row *find_row(const struct codec *codec)
 {
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].codec == codec) {
             return &rows[i];
         }

@@ -7,6 +7,7 @@
 
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/slice.h"
 
 #define SEPARATORS " \t\r\n,;\"()<>:"
@@ -16,7 +17,7 @@ static bool is_address_key(struct slice key)
     static const char *const keys[] = {"to",          "recipient", "sender", "from",
                                        "header_from", "address",   "mailbox"};
     bool found = false;
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0] && !found; i++) {
+    for (size_t i = 0; i < COUNT(keys) && !found; i++) {
         found = slice_compare_caseless(key, slice_of(keys[i])) == 0;
     }
     return found;

@@ -18,6 +18,7 @@
 #include "access_cover.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "protocol/protocol.h"
 
 #define FILE_SIZE (1U << 20U) /* After so many bytes the next file begins. */
 #define FILE_SIZE_MAX (2U << 20U)

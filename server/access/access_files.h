@@ -10,7 +10,7 @@
 #ifndef SERVER_ACCESS_FILES_H
 #define SERVER_ACCESS_FILES_H
 
-#include "protocol/access_messages.h"
+#include "protocol/schema/access.h"
 
 #define ACCESS_FOLDER_SIZE 280
 /* Bytes of the entries of one page, so that an answer fits a message. */

@@ -11,11 +11,12 @@
 #include "base/clock.h"
 #include "base/crc32c.h"
 #include "base/log.h"
+#include "base/units.h"
 #include "catalogue/access.h"
 #include "node/daemon.h"
 
 #define WRITE_EVERY_MS 1000U
-#define SHARE_MS UINT64_C(86400000)
+#define SHARE_MS DAY_MS
 
 void access_log_init(struct access_log *log, struct daemon *daemon)
 {
@@ -89,7 +90,7 @@ bool access_log_add(struct access_log *log, struct rpc_access entry, uint64_t qu
         return false;
     }
     /* A stranger's wrong passwords bear a user's name, and must not use up that user's share. */
-    if (!slice_equal(entry.action, slice_of("refused"))) {
+    if (!slice_equal(entry.action, slice_of(ACCESS_ACTION_REFUSED))) {
         *share_of(log, entry.actor) += access_entry_size(&entry);
     }
     entry.at_ms = clock_now_ms();

@@ -18,10 +18,11 @@
 #include <uv.h>
 
 #include "access_files.h"
+#include "base/units.h"
 
 #define ACCESS_PENDING_SIZE_MAX (4U << 20U) /* Bytes that wait for the disk; more are lost. */
 #define ACCESS_REPEAT_MS 60000U             /* Within it, the same entry is recorded once. */
-#define ACCESS_POLL_MS 3600000U             /* The same, for what an open page asks by itself. */
+#define ACCESS_POLL_MS HOUR_MS              /* The same, for what an open page asks by itself. */
 #define ACCESS_RECENT_MAX 1024
 #define ACCESS_REFUSALS_MAX 20 /* Of strangers, within ACCESS_REPEAT_MS. */
 #define ACCESS_READS_MAX 16    /* That wait. */

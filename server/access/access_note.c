@@ -13,17 +13,17 @@
 #include "node/daemon.h"
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
-#include "protocol/archiving.h"
 #include "protocol/case_left.h"
 #include "protocol/csv.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
 #include "protocol/pivot.h"
-#include "protocol/relay.h"
 #include "protocol/remedy.h"
-#include "protocol/remedy_batch.h"
-#include "protocol/search_answers.h"
+#include "protocol/schema/archive.h"
+#include "protocol/schema/relay.h"
+#include "protocol/schema/remedy_batch.h"
+#include "protocol/schema/search.h"
 #include "protocol/triage.h"
 #include "protocol/wave.h"
 
@@ -56,7 +56,7 @@ static void write_entry(struct note *note)
     }
     note->entry.target = buffer_slice(&note->target);
     const bool is_polled =
-        note->is_polled && !slice_equal(note->entry.action, slice_of("download"));
+        note->is_polled && !slice_equal(note->entry.action, slice_of(ACCESS_ACTION_DOWNLOAD));
     const uint64_t quiet_ms = is_polled ? ACCESS_POLL_MS : ACCESS_REPEAT_MS;
     (void)access_log_add(note->log, note->entry, note->is_each_logged ? 0 : quiet_ms);
 }
@@ -268,14 +268,13 @@ static void add_listed(struct note *note, const char *key, struct slice value)
 
 static void add_people(struct note *note, const struct rpc_alert *alert)
 {
-    const struct slice *people = alert->people.items;
-    const bool is_web = slice_equal(alert->kind, slice_of("web"));
+    const bool is_web = slice_equal(alert->kind, slice_of(ALERT_KIND_WEB));
     add_listed(note, "about", alert->value);
     for (size_t i = 0; i < alert->people.count; i++) {
-        add_listed(note, is_web ? "user" : "to", people[i]);
+        add_listed(note, is_web ? "user" : "to", alert->people.items[i]);
     }
     for (size_t i = 0; i < alert->reports.unconfirmed_by.count; i++) {
-        add_listed(note, "about", ((const struct slice *)alert->reports.unconfirmed_by.items)[i]);
+        add_listed(note, "about", alert->reports.unconfirmed_by.items[i]);
     }
     if (alert->watch.size > 0 && alert->value.size == 0) {
         add_listed(note, "", alert->search);
@@ -295,7 +294,7 @@ static void describe_alerts(struct note *note, const void *params)
             write_entry(note);
             note->target.size = word_size;
         }
-        add_people(note, (const struct rpc_alert *)shown.alerts.items + i);
+        add_people(note, shown.alerts.items + i);
     }
 }
 
@@ -508,7 +507,7 @@ static void on_result(struct call *call, struct slice result)
         .log = call->daemon->access_log,
         .entry = {.actor = slice_of(call->caller.actor),
                   .origin = slice_of(call->caller.origin),
-                  .action = slice_of(call->options.download ? "download" : row->action),
+                  .action = slice_of(call->options.download ? ACCESS_ACTION_DOWNLOAD : row->action),
                   .method = slice_of(call->row->name)},
         .result = result,
     };
@@ -563,7 +562,7 @@ void access_note_refusal(struct call *call, const char *actor, const char *accou
     const struct rpc_access entry = {
         .actor = slice_of(actor),
         .origin = slice_of(call->caller.origin),
-        .action = slice_of("refused"),
+        .action = slice_of(ACCESS_ACTION_REFUSED),
         .method = slice_of(call->row->name),
         .target = slice_of(target),
     };
@@ -582,7 +581,7 @@ void access_note_sign_in(struct call *call, struct slice name, const char *accou
     const struct rpc_access entry = {
         .actor = slice_of(actor),
         .origin = slice_of(call->caller.origin),
-        .action = slice_of(is_accepted ? "sign-in" : "refused"),
+        .action = slice_of(is_accepted ? ACCESS_ACTION_SIGN_IN : ACCESS_ACTION_REFUSED),
         .method = slice_of(call->row->name),
         .target = slice_of(target),
     };

@@ -72,8 +72,8 @@ void access_pages_merge(const struct rpc_accesses *pages, size_t count, size_t l
         .gaps.items = arena_alloc(arena, gap_count, sizeof(struct rpc_access_gap)),
     };
     for (size_t i = 0; i < count; i++) {
-        append(&out->entries, &pages[i].entries, sizeof(struct rpc_access));
-        append(&out->gaps, &pages[i].gaps, sizeof(struct rpc_access_gap));
+        append(&out->entries.any, &pages[i].entries.any, sizeof(struct rpc_access));
+        append(&out->gaps.any, &pages[i].gaps.any, sizeof(struct rpc_access_gap));
         out->next = pages[i].next > out->next ? pages[i].next : out->next;
     }
     qsort(out->entries.items, entry_count, sizeof(struct rpc_access), newest_first);
@@ -128,7 +128,7 @@ static void note_gap(struct part *part, const char *cause, struct status why)
     part->gap.cause = slice_of(cause);
     part->gap.detail = arena_copy(arena, slice_of(why.message));
     part->gap.detail_coded = coded_of_status(arena, &why);
-    *part->page = (struct rpc_accesses){.gaps = {&part->gap, 1}};
+    *part->page = (struct rpc_accesses){.gaps = {.items = &part->gap, .count = 1}};
 }
 
 static void on_read(struct access_read *read)
@@ -208,7 +208,7 @@ static bool is_action(struct slice action)
 static struct status make_parts(struct access_review *review, bool asks_others)
 {
     struct call *call = review->call;
-    struct codec_list list = {0};
+    union list_of_member list = {0};
     const struct status status =
         asks_others ? store_members(call->daemon->store, &call->arena, &list) : OK;
     if (failed(status)) {

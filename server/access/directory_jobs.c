@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/log.h"
 #include "catalogue/cluster.h"
 #include "catalogue/directory.h"
@@ -136,7 +137,7 @@ static void copy_texts(struct directory_job *job, struct codec_list names)
         &place->filter, &place->admins, &place->operators, &place->viewers, &place->helpdesk};
     job->users = arena_alloc(&job->arena, names.count, sizeof *job->users);
     job->user_count = names.count;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < COUNT(texts); i++) {
         *texts[i] = arena_copy(&job->arena, *texts[i]);
     }
     for (size_t i = 0; i < names.count; i++) {

@@ -14,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/secret.h"
@@ -204,7 +205,7 @@ static bool set_options(struct directory_link *link, const char *ca_path)
         {LDAP_OPT_X_TLS_NEWCTX, &(int){0}},
     };
     bool good = true;
-    for (size_t i = 0; good && i < sizeof options / sizeof options[0]; i++) {
+    for (size_t i = 0; good && i < COUNT(options); i++) {
         good = link->ldap->set_option(link->handle, options[i].option, options[i].value) == 0;
     }
     return good;
@@ -268,7 +269,7 @@ static const char *explain(const char *diagnostic)
         {"data 773,", "the password must be changed (773)"},
         {"data 775,", "the account is locked out (775)"},
     };
-    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
+    for (size_t i = 0; i < COUNT(reasons); i++) {
         if (strstr(diagnostic, reasons[i][0]) != NULL) {
             return reasons[i][1];
         }

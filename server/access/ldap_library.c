@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "catalogue/directory.h"
 
 static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -30,7 +31,7 @@ static void load(void)
     void *handle = dlopen("libldap.so.2", RTLD_NOW);
     handle = handle != NULL ? handle : dlopen("libldap-2.5.so.0", RTLD_NOW);
     bool good = handle != NULL;
-    for (size_t i = 0; good && i < sizeof functions / sizeof functions[0]; i++) {
+    for (size_t i = 0; good && i < COUNT(functions); i++) {
         void *function = dlsym(handle, functions[i].name);
         memcpy((char *)&library + functions[i].offset, (const void *)&function, sizeof function);
         good = function != NULL;

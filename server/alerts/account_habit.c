@@ -9,12 +9,13 @@
 
 #include "archive/archive_peak.h"
 #include "base/crc32c.h"
+#include "base/units.h"
 #include "protocol/sender_tag.h"
 #include "search/search_archive.h"
 
 #define WINDOW_MS UINT64_C(600000)
-#define HABIT_MS (35 * UINT64_C(86400000))
-#define HABIT_GAP_MS (12 * UINT64_C(3600000))
+#define HABIT_MS (35 * DAY_MS)
+#define HABIT_GAP_MS (12 * HOUR_MS)
 
 /* Of one period; the newest are read. */
 #define SENT_MAX 20000U

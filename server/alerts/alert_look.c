@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "case_watches.h"
 #include "convicted_files.h"
 #include "merge/message_inherit.h"
@@ -29,7 +30,7 @@
 #define PAGE_COUNT 256U
 
 /* An import is about the past, so only its last day counts. */
-#define IMPORT_NEWS_MS UINT64_C(86400000)
+#define IMPORT_NEWS_MS DAY_MS
 /* Live lines count after an outage of a long weekend, too. But a new service may begin with months of old logs. */
 #define LIVE_NEWS_MS (7 * IMPORT_NEWS_MS)
 
@@ -59,9 +60,9 @@ struct looker {
     struct watch_set watches;
     struct case_watches cases;
     struct search_terms phishing;
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     /* Of struct import_span. They are read when a record needs them, and are whole up to `imports_through`. */
-    struct codec_list imports;
+    union list_of_import_span imports;
     uint64_t imports_through;
     /* The last sequence of the page that is looked at. */
     uint64_t page_end;
@@ -115,7 +116,7 @@ static void add_person(struct alert_finding *finding, struct slice person)
     if (person.size == 0 || finding->people.count == STORE_ALERT_PEOPLE_MAX) {
         finding->has_more_people = true;
     } else {
-        ((struct slice *)finding->people.items)[finding->people.count++] =
+        finding->people.items[finding->people.count++] =
             slice_cut(person, STORE_ALERT_TEXT_SIZE_MAX);
     }
 }
@@ -132,7 +133,7 @@ static void add_people(struct alert_finding *finding, const struct message_recor
     finding->has_more_people = message->recipient_count > message->recipients.count;
     if (!finding->has_reached) {
         for (size_t i = 0; i < message->recipients.count; i++) {
-            add_person(finding, ((const struct slice *)message->recipients.items)[i]);
+            add_person(finding, message->recipients.items[i]);
         }
         return;
     }
@@ -161,13 +162,13 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
     }
     keep_text(arena, &finding->detail, STORE_ALERT_TEXT_SIZE_MAX);
     for (size_t i = 0; i < finding->people.count; i++) {
-        keep_text(arena, (struct slice *)finding->people.items + i, SIZE_MAX);
+        keep_text(arena, finding->people.items + i, SIZE_MAX);
     }
     if (sum == look->findings + look->finding_count) {
         look->finding_count++;
         *sum = *finding;
         sum->count = 0;
-        sum->people = (struct codec_list){0};
+        sum->people = (union codec_texts){0};
         keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX);
         keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX);
         keep_text(arena, &sum->sender, STORE_ALERT_TEXT_SIZE_MAX);
@@ -469,7 +470,7 @@ static struct status judge_account(struct looker *looker, struct account_activit
     struct slice person = slice_cut(activity->account.text, STORE_ALERT_TEXT_SIZE_MAX);
     struct alert_finding finding = {.kind = ALERT_ACCOUNT,
                                     .search = buffer_slice(&search),
-                                    .people = {&person, 1},
+                                    .people = {.items = &person, .count = 1},
                                     .value = person,
                                     .detail = activity->subject};
     bool is_unusual = false;
@@ -501,11 +502,11 @@ enum news {
 static struct status read_imports(struct looker *looker)
 {
     struct alert_look *look = looker->look;
-    struct codec_list all = {0};
+    union list_of_import_span all = {0};
     const struct status status =
         store_import_spans(look->store, &look->arena, (struct slice){0}, (struct slice){0}, &all);
     struct import_span *spans = all.items;
-    looker->imports = (struct codec_list){spans, 0};
+    looker->imports = (union list_of_import_span){.items = spans, .count = 0};
     looker->imports_through = number_max(look->last, looker->page_end);
     for (size_t i = 0; !failed(status) && i < all.count; i++) {
         if (spans[i].stored_at_ms + 2 * LIVE_NEWS_MS >= look->now_ms) {

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/alerts.h"
@@ -92,7 +93,7 @@ static int compare_alerts(const void *left, const void *right, void *context)
         compare_clicks(one, other),
         compare_reporters(one, other),
     };
-    for (size_t i = 0; i < sizeof orders / sizeof orders[0]; i++) {
+    for (size_t i = 0; i < COUNT(orders); i++) {
         if (orders[i] != 0) {
             return orders[i];
         }
@@ -101,7 +102,7 @@ static int compare_alerts(const void *left, const void *right, void *context)
 }
 
 /* The index at which the page begins in the sorted list. */
-static size_t find_start(struct codec_list all, const struct rpc_alert_query *query)
+static size_t find_start(union list_of_alert_view all, const struct rpc_alert_query *query)
 {
     const struct alert_view *rows = all.items;
     size_t newer_count = 0;
@@ -130,7 +131,7 @@ static bool is_listed(const struct alert_view *alert, const struct rpc_alert_que
            (sender.size == 0 || slice_equal_caseless(sender_of(alert), sender));
 }
 
-static uint64_t count_of_sender(struct codec_list all, const struct rpc_alert_query *query,
+static uint64_t count_of_sender(union list_of_alert_view all, const struct rpc_alert_query *query,
                                 struct slice sender)
 {
     const struct alert_view *rows = all.items;
@@ -141,12 +142,12 @@ static uint64_t count_of_sender(struct codec_list all, const struct rpc_alert_qu
     return count;
 }
 
-struct status alert_queue_read(struct codec_list all, const struct rpc_alert_query *query,
+struct status alert_queue_read(union list_of_alert_view all, const struct rpc_alert_query *query,
                                struct alert_page *out)
 {
     const struct alert_view *rows = all.items;
     struct sorting sorting = {.is_reversed = query->reverse};
-    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
+    for (size_t i = 0; i < COUNT(columns); i++) {
         if (slice_is(query->sort, columns[i].name)) {
             sorting.column = &columns[i];
         }
@@ -154,8 +155,9 @@ struct status alert_queue_read(struct codec_list all, const struct rpc_alert_que
     if (sorting.column == NULL) {
         return fail_as(STATUS_INVALID, CODED_ALERT_SORT_UNKNOWN());
     }
-    if (query->mark.size > 0 && !slice_is(query->mark, "graymail") &&
-        !slice_is(query->mark, "known_sender") && !slice_is(query->mark, "none")) {
+    if (query->mark.size > 0 && !slice_is(query->mark, ALERT_MARK_GRAYMAIL) &&
+        !slice_is(query->mark, ALERT_MARK_KNOWN_SENDER) &&
+        !slice_is(query->mark, ALERT_MARK_NONE)) {
         return fail_as(STATUS_INVALID, CODED_ALERT_MARK_UNKNOWN());
     }
     if (all.count > 0) {

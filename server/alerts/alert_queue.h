@@ -30,7 +30,8 @@ struct alert_page {
 };
 
 /* Sort `all`, a list of struct alert_view, and take the page that `query` asks for. STATUS_INVALID: no such column or mark. */
-MUST_USE struct status alert_queue_read(struct codec_list all, const struct rpc_alert_query *query,
+MUST_USE struct status alert_queue_read(union list_of_alert_view all,
+                                        const struct rpc_alert_query *query,
                                         struct alert_page *out);
 
 #endif

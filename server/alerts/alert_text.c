@@ -8,16 +8,18 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/mailbox.h"
 #include "protocol/search_terms.h"
 #include "release_request.h"
 #include "store/alert_commands.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 #define PART_SIZE_MAX 90U
 #define PEOPLE_SIZE_MAX 200U
 /* Copies of a campaign are held before its first delivery and after its last, too. */
-#define CAMPAIGN_MARGIN_MS UINT64_C(3600000)
+#define CAMPAIGN_MARGIN_MS HOUR_MS
 
 _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
                    RPC_ALERT_UNCONFIRMED_MAX == STORE_ALERT_UNCONFIRMED_MAX &&
@@ -252,14 +254,15 @@ static struct slice search_of(const struct alert_finding *finding, struct arena 
     return search;
 }
 
-struct codec_list alert_describe_comments(const struct alert_view *alert, struct arena *arena)
+union list_of_rpc_report_comment alert_describe_comments(const struct alert_view *alert,
+                                                         struct arena *arena)
 {
     const struct alert_comment *kept = alert->comments.items;
     struct rpc_report_comment *all = arena_alloc(arena, alert->comments.count, sizeof *all);
     for (size_t i = 0; i < alert->comments.count; i++) {
         all[i] = (struct rpc_report_comment){kept[i].reporter, kept[i].text};
     }
-    return (struct codec_list){all, alert->comments.count};
+    return (union list_of_rpc_report_comment){.items = all, .count = alert->comments.count};
 }
 
 static struct rpc_alert_reports describe_reports(const struct alert_view *alert,

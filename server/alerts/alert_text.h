@@ -13,6 +13,7 @@
 void alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out);
 
 /* A list of struct rpc_report_comment, which borrows its texts. */
-struct codec_list alert_describe_comments(const struct alert_view *alert, struct arena *arena);
+union list_of_rpc_report_comment alert_describe_comments(const struct alert_view *alert,
+                                                         struct arena *arena);
 
 #endif

@@ -81,7 +81,9 @@ static struct status on_looked(struct chore *chore, struct status status)
     }
     const struct command command = {
         .type = COMMAND_ALERTS_RAISE,
-        .body.alerts_raise = {alerter->mark, look->through, {look->findings, look->finding_count}},
+        .body.alerts_raise = {alerter->mark,
+                              look->through,
+                              {.items = look->findings, .count = look->finding_count}},
     };
     return chore_propose(chore, &command);
 }

@@ -18,13 +18,13 @@ struct lists {
     struct buffer campaigns;
 };
 
-static struct codec_list copy_texts(struct arena *arena, struct codec_list texts)
+static union codec_texts copy_texts(struct arena *arena, union codec_texts texts)
 {
     struct slice *copies = arena_alloc(arena, texts.count, sizeof *copies);
     for (size_t i = 0; i < texts.count; i++) {
-        copies[i] = arena_copy(arena, ((const struct slice *)texts.items)[i]);
+        copies[i] = arena_copy(arena, texts.items[i]);
     }
-    return (struct codec_list){copies, texts.count};
+    return (union codec_texts){.items = copies, .count = texts.count};
 }
 
 /* A wave can be large, so only what the watches need is kept of it. */

@@ -29,7 +29,7 @@ static bool has_verdict(const struct message_record *message, const struct messa
                        verdict->verdicts.items[0]);
 }
 
-static void remove_verdict(struct codec_list *verdicts, struct slice verdict)
+static void remove_verdict(union codec_texts *verdicts, struct slice verdict)
 {
     struct slice *all = verdicts->items;
     for (size_t i = 0; i < verdicts->count; i++) {
@@ -72,7 +72,7 @@ bool convicted_files_include(const struct convicted_files *earlier,
 /* The file's withdrawn verdicts are taken out of `standing`. */
 static struct status examine_file(struct store *store, const struct message_record *message,
                                   struct message_attachment file, struct arena *arena,
-                                  struct codec_list *standing, struct convicted_files *out)
+                                  union codec_texts *standing, struct convicted_files *out)
 {
     const struct record_query query = {
         .keys = {{RECORD_KEY_SHA256, file.sha256},
@@ -96,7 +96,7 @@ static struct status examine_file(struct store *store, const struct message_reco
             continue;
         }
         if (file_withdrawal_holds(withdrawal.found) && record.verdicts.count > 0) {
-            remove_verdict(standing, *(const struct slice *)record.verdicts.items);
+            remove_verdict(standing, *record.verdicts.items);
             continue;
         }
         out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
@@ -132,13 +132,13 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     struct message_record standing = *message;
     standing.verdicts.items = verdicts;
     for (size_t i = 0; i < message->verdicts.count; i++) {
-        verdicts[i] = ((const struct slice *)message->verdicts.items)[i];
+        verdicts[i] = message->verdicts.items[i];
     }
     *out = (struct convicted_files){0};
     for (size_t i = 0; i < count && i < MESSAGE_ATTACHMENTS_MAX && !failed(status); i++) {
         const uint64_t newest_ms = out->newest_ms;
         status = files[i].sha256.size > 0
-                     ? examine_file(store, message, files[i], arena, &standing.verdicts.any, out)
+                     ? examine_file(store, message, files[i], arena, &standing.verdicts, out)
                      : OK;
         likeliest = out->newest_ms > newest_ms ? files[i] : likeliest;
     }

@@ -128,10 +128,10 @@ static struct status read_result(struct release_settler *settler, const struct a
 static struct status find_outcome(struct chore *chore)
 {
     struct release_settler *settler = chore->owner;
-    struct codec_list alerts = {0};
+    union list_of_alert_view alerts = {0};
     struct status status = store_flushed_alerts(chore->daemon->store, &chore->arena, &alerts);
     for (size_t at = alerts.count; at-- > 0 && !failed(status) && settler->settle.alert == 0;) {
-        const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
+        const struct alert_view *alert = alerts.items + at;
         if (alert->finding.kind != ALERT_RELEASE || alert->release.outcome != RELEASE_HELD) {
             continue;
         }

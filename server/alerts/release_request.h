@@ -16,8 +16,8 @@
 
 #include "archive/archive_reach.h"
 #include "node/chore.h"
-#include "protocol/deliveries.h"
 #include "protocol/delivery.h"
+#include "protocol/schema/deliveries.h"
 #include "store/alert_commands.h"
 #include "store/alerts.h"
 

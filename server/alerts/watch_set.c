@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/indicators.h"
@@ -175,9 +176,9 @@ static void add_choice(struct watch_set *set, struct watch_entry entry, struct a
 
 static void add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
-    const struct codec_list *list = &set->watches[watch].observables;
+    const union list_of_case_observable *list = &set->watches[watch].observables;
     for (size_t i = 0; i < list->count; i++) {
-        const struct case_observable *one = (const struct case_observable *)list->items + i;
+        const struct case_observable *one = list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
         struct search_choice choices[OBSERVABLE_KEYS_MAX];
         const size_t count = observable_choices(one->observable.type, one->observable.value,
@@ -232,7 +233,7 @@ static size_t rank_of(enum record_key_kind kind)
                                                  RECORD_KEY_NETWORK,       RECORD_KEY_IP,
                                                  RECORD_KEY_SENDER,        RECORD_KEY_FROM};
     size_t rank = 0;
-    while (rank < sizeof kinds / sizeof kinds[0] && kinds[rank] != kind) {
+    while (rank < COUNT(kinds) && kinds[rank] != kind) {
         rank++;
     }
     return rank;
@@ -488,7 +489,7 @@ static struct status too_long(void)
 
 /* `out` has room for LINES_MAX. */
 static struct status keep_entry(const struct indicator_entry *entry, struct arena *arena,
-                                struct codec_list *out, struct watch_skipped *skipped)
+                                union list_of_observable *out, struct watch_skipped *skipped)
 {
     const struct record_observable *found = entry->indicators.items;
     if (entry->unread.size > 0 && skipped->count++ == 0) {
@@ -498,19 +499,20 @@ static struct status keep_entry(const struct indicator_entry *entry, struct aren
         return too_long();
     }
     for (size_t i = 0; i < entry->indicators.count; i++) {
-        struct observable *kept = (struct observable *)out->items + out->count++;
+        struct observable *kept = out->items + out->count++;
         *kept = (struct observable){found[i].type, arena_copy(arena, found[i].value)};
     }
     return OK;
 }
 
-struct status watch_read_indicators(struct slice text, struct arena *arena, struct codec_list *out,
-                                    struct watch_skipped *skipped)
+struct status watch_read_indicators(struct slice text, struct arena *arena,
+                                    union list_of_observable *out, struct watch_skipped *skipped)
 {
     struct buffer table = {0};
     struct status status = indicator_format_convert(text, false, clock_now_ms(), &table);
     struct indicator_list list = {.text = table.size > 0 ? buffer_slice(&table) : text};
-    *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
+    *out = (union list_of_observable){.items =
+                                          arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
         struct arena scratch = {0};

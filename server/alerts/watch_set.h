@@ -74,6 +74,7 @@ struct watch_skipped {
 /* The indicators as indicator_list_next() reads them, each once: a list of struct observable. STATUS_INVALID
  * if there are none, or too many. STATUS_NO_MEMORY. */
 MUST_USE struct status watch_read_indicators(struct slice text, struct arena *arena,
-                                             struct codec_list *out, struct watch_skipped *skipped);
+                                             union list_of_observable *out,
+                                             struct watch_skipped *skipped);
 
 #endif

@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/x509.h"
 #include "catalogue/appliance_calls.h"
 #include "node/view_text.h"
@@ -91,7 +92,7 @@ static const char *base_of(const char *path)
     if (size > 0 && path[size - 1] == '/') {
         size--;
     }
-    for (size_t i = 0; i < sizeof bases / sizeof bases[0]; i++) {
+    for (size_t i = 0; i < COUNT(bases); i++) {
         if (strncmp(path, bases[i], size) == 0 &&
             (bases[i][size] == '/' || bases[i][size] == '\0')) {
             return bases[i];

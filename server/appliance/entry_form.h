@@ -6,7 +6,7 @@
 #ifndef SERVER_ENTRY_FORM_H
 #define SERVER_ENTRY_FORM_H
 
-#include "protocol/entries.h"
+#include "protocol/schema/entries.h"
 #include "store/entry.h"
 
 /* All but the password; pins may be missing. `out` borrows from `params` and `arena`. STATUS_INVALID

@@ -18,7 +18,7 @@
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "https/write_gate.h"
-#include "protocol/entries.h"
+#include "protocol/schema/entries.h"
 
 #define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
 #define AUTHORIZATION "Authorization: Basic "

@@ -12,6 +12,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "base/array.h"
 #include "catalogue/appliance_calls.h"
 #include "dialogue.h"
 #include "https/reason.h"
@@ -96,7 +97,7 @@ static bool configure(ssh_session session, const struct entry_access *access, co
         {SSH_OPTIONS_HMAC_S_C, sha1 ? MACS ",hmac-sha1" : MACS},
     };
     bool is_good = slice_to_text(access->ssh_user, user, sizeof user);
-    for (size_t i = 0; is_good && i < sizeof options / sizeof options[0]; i++) {
+    for (size_t i = 0; is_good && i < COUNT(options); i++) {
         is_good = ssh_options_set(session, options[i].name, options[i].value) == SSH_OK;
     }
     ssh_set_blocking(session, 0);
@@ -246,7 +247,7 @@ static struct status open_terminal(struct shell *shell)
                                                 ssh_channel_request_shell};
     shell->channel = ssh_channel_new(shell->session);
     int code = shell->channel == NULL ? SSH_ERROR : SSH_OK;
-    for (size_t i = 0; code == SSH_OK && i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; code == SSH_OK && i < COUNT(steps); i++) {
         do {
             code = steps[i](shell->channel);
         } while (code == SSH_AGAIN && await(shell));

@@ -182,7 +182,7 @@ static bool writes_to(const struct work *work, const struct archive_month *month
 static struct status map_indices(struct work *work)
 {
     struct archive_link *link = work->batch->link;
-    struct codec_list undated = {0};
+    union list_of_archive_month undated = {0};
     struct status status =
         work->batch->version_base > 1 ? archive_ledger_undated(link, &work->arena, &undated) : OK;
     const struct archive_month *months = undated.items;

@@ -143,12 +143,10 @@ static void end_census(struct archive_checker *checker)
 {
     const struct archive_check *round = &checker->round;
     const struct archive_view *view = &round->view;
-    const struct archive_month *old = view->months.items;
-    const struct archive_month *new = round->months.items;
     bool is_same = view->is_counted && view->counted_mark == view->mark &&
                    view->months.count == round->months.count;
     for (size_t i = 0; i < round->months.count && is_same; i++) {
-        is_same = is_same_line(&old[i], &new[i]);
+        is_same = is_same_line(&view->months.items[i], &round->months.items[i]);
     }
     checker->has_counted = true;
     /* The deleter no longer tries, so it has nothing left to delete. */

@@ -42,7 +42,7 @@ struct archive_check {
     struct archive_proof proof;
     struct archive_view view;
     bool is_census;
-    struct codec_list months;
+    union list_of_archive_month months;
     struct archive_walk walk;
 };
 

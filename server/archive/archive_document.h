@@ -11,6 +11,7 @@
 #define SERVER_ARCHIVE_DOCUMENT_H
 
 #include "archive_link.h"
+#include "base/units.h"
 #include "merge/message_story.h"
 #include "protocol/json_write.h"
 
@@ -18,7 +19,7 @@
 #define ARCHIVE_REVISIONS_SIZE_MAX ((size_t)512 << 10U)
 
 /* Two logs can each have the start of one message, at slightly different times. */
-#define ARCHIVE_START_SPREAD_MS UINT64_C(3600000)
+#define ARCHIVE_START_SPREAD_MS HOUR_MS
 
 /* A document's version is a sequence, below a number that rises whenever sequences are given out
  * again: the lineage, and the archive's version_base. */

@@ -28,7 +28,7 @@ static int compare_months(const void *left, const void *right)
     return one->is_web - other->is_web;
 }
 
-static struct archive_month *find_month(const struct codec_list *list,
+static struct archive_month *find_month(const union list_of_archive_month *list,
                                         const struct archive_month *wanted)
 {
     struct archive_month *months = list->items;
@@ -51,7 +51,8 @@ static double highest_of(const json_t *bucket, const char *name)
     return json_number_value(json_object_get(json_object_get(bucket, name), "value"));
 }
 
-static struct status add_bucket(const char *prefix, const json_t *bucket, struct codec_list *list)
+static struct status add_bucket(const char *prefix, const json_t *bucket,
+                                union list_of_archive_month *list)
 {
     struct archive_month month = {.count = json_number(bucket, "doc_count", 0)};
     const double last = highest_of(bucket, "last");
@@ -69,16 +70,16 @@ static struct status add_bucket(const char *prefix, const json_t *bucket, struct
     }
     month.sequence = (uint64_t)last;
     month.stored_ms = (uint64_t)stored_ms;
-    ((struct archive_month *)list->items)[list->count++] = month;
+    list->items[list->count++] = month;
     return OK;
 }
 
 struct status archive_ledger_read(const char *prefix, const json_t *answer, struct arena *arena,
-                                  struct codec_list *out)
+                                  union list_of_archive_month *out)
 {
     const json_t *buckets = buckets_of(answer);
     const size_t count = json_array_size(buckets);
-    *out = (struct codec_list){0};
+    *out = (union list_of_archive_month){0};
     /* Without an index, an answer has no aggregations. */
     if (count > STORE_ARCHIVE_MONTHS_MAX ||
         (!json_is_array(buckets) &&
@@ -107,7 +108,7 @@ static struct status ask_indices(struct archive_link *link, json_t *query, json_
 }
 
 static struct status count_indices(struct archive_link *link, json_t *query, struct arena *arena,
-                                   struct codec_list *out)
+                                   union list_of_archive_month *out)
 {
     json_t *answer = NULL;
     struct status status = ask_indices(link, query, &answer);
@@ -146,11 +147,12 @@ static uint64_t stored_until(const struct archive_month *line, const struct arch
 
 /* A document without a time gets its true one when it is sent again. So that it stays within its line
  * then, and later mail does not, it counts as stored when a census first saw it. */
-static struct status date_indices(struct archive_link *link, const struct codec_list *ledger,
-                                  struct arena *arena, struct codec_list *present)
+static struct status date_indices(struct archive_link *link,
+                                  const union list_of_archive_month *ledger, struct arena *arena,
+                                  union list_of_archive_month *present)
 {
     struct archive_month *found = present->items;
-    struct codec_list times = {0};
+    union list_of_archive_month times = {0};
     struct status status = OK;
     for (size_t i = 0; i < present->count && !failed(status); i++) {
         if (found[i].stored_ms != RECORD_TIME_MAX_MS) {
@@ -165,7 +167,7 @@ static struct status date_indices(struct archive_link *link, const struct codec_
 }
 
 struct status archive_ledger_undated(struct archive_link *link, struct arena *arena,
-                                     struct codec_list *out)
+                                     union list_of_archive_month *out)
 {
     return count_indices(link, json_pack("{s:{s:o}}", "bool", "must_not", dated()), arena, out);
 }
@@ -238,12 +240,12 @@ static bool update_line(struct archive_month *line, uint64_t old_count,
 }
 
 /* For each line of `part`, put what the census makes of it at the end of `out`. */
-static struct status check_lines(struct archive_link *link, struct codec_list part,
-                                 const struct codec_list *present, struct arena *arena,
-                                 struct codec_list *out)
+static struct status check_lines(struct archive_link *link, union list_of_archive_month part,
+                                 const union list_of_archive_month *present, struct arena *arena,
+                                 union list_of_archive_month *out)
 {
     const struct archive_month *lines = part.items;
-    struct codec_list recounted = {0};
+    union list_of_archive_month recounted = {0};
     struct status status = OK;
     json_t *clauses = json_array();
     for (size_t i = 0; i < part.count; i++) {
@@ -259,27 +261,28 @@ static struct status check_lines(struct archive_link *link, struct codec_list pa
         const struct archive_month *now = find_month(present, &lines[i]);
         const struct archive_month *old =
             has_grown(&lines[i], now) ? find_month(&recounted, &lines[i]) : now;
-        struct archive_month *line = (struct archive_month *)out->items + out->count;
+        struct archive_month *line = out->items + out->count;
         *line = lines[i];
         out->count += update_line(line, old == NULL ? 0 : old->count, now);
     }
     return status;
 }
 
-struct status archive_ledger_count(struct archive_link *link, const struct codec_list *ledger,
-                                   struct arena *arena, struct codec_list *out)
+struct status archive_ledger_count(struct archive_link *link,
+                                   const union list_of_archive_month *ledger, struct arena *arena,
+                                   union list_of_archive_month *out)
 {
-    struct codec_list present = {0};
+    union list_of_archive_month present = {0};
     /* This request never varies, so OpenSearch has it cached for the indices that have not changed. */
     struct status status = count_indices(link, up_to(INT64_MAX), arena, &present);
     status = failed(status) ? status : date_indices(link, ledger, arena, &present);
     struct archive_month *months =
         arena_alloc(arena, ledger->count + present.count, sizeof *months);
-    *out = (struct codec_list){.items = months};
+    *out = (union list_of_archive_month){.items = months};
     for (size_t i = 0; i < ledger->count && !failed(status); i += RECOUNT_MAX) {
-        const struct codec_list part = {.items = (struct archive_month *)ledger->items + i,
-                                        .count = ledger->count - i < RECOUNT_MAX ? ledger->count - i
-                                                                                 : RECOUNT_MAX};
+        const union list_of_archive_month part = {
+            .items = ledger->items + i,
+            .count = ledger->count - i < RECOUNT_MAX ? ledger->count - i : RECOUNT_MAX};
         status = check_lines(link, part, &present, arena, out);
     }
     const struct archive_month *found = present.items;
@@ -313,14 +316,14 @@ static struct status delete_index(struct archive_link *link, struct slice index)
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
-struct status archive_ledger_purge(struct archive_link *link, const struct codec_list *ledger)
+struct status archive_ledger_purge(struct archive_link *link,
+                                   const union list_of_archive_month *ledger)
 {
-    const struct archive_month *lines = ledger->items;
     const char *prefix = archive_link_prefix(link);
     json_t *answer = NULL;
     bool is_due = false;
     for (size_t i = 0; i < ledger->count; i++) {
-        is_due = is_due || lines[i].is_expired;
+        is_due = is_due || ledger->items[i].is_expired;
     }
     struct status status = is_due ? ask_indices(link, up_to(INT64_MAX), &answer) : OK;
     const json_t *buckets = buckets_of(answer);

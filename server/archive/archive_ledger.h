@@ -35,16 +35,16 @@ struct archive_month;
 /* Take a census. `ledger` and `*out`, which lies in `arena`, are lists of struct archive_month,
  * the oldest first. Fails as archive_query_send() does, and if a month has two indices. */
 MUST_USE struct status archive_ledger_count(struct archive_link *link,
-                                            const struct codec_list *ledger, struct arena *arena,
-                                            struct codec_list *out);
+                                            const union list_of_archive_month *ledger,
+                                            struct arena *arena, union list_of_archive_month *out);
 
 /* The indices in the answer to a census, as such a list. STATUS_IO. */
 MUST_USE struct status archive_ledger_read(const char *prefix, const json_t *answer,
-                                           struct arena *arena, struct codec_list *out);
+                                           struct arena *arena, union list_of_archive_month *out);
 
 /* The months, as such a list, that have documents without a time of storing: 0.3.0 made their indices. */
 MUST_USE struct status archive_ledger_undated(struct archive_link *link, struct arena *arena,
-                                              struct codec_list *out);
+                                              union list_of_archive_month *out);
 
 /* Make the index of such a month keep the times of new documents. Without them, one whose sequence was
  * given out before would stand in for a lost one. */
@@ -53,6 +53,6 @@ MUST_USE struct status archive_ledger_map(struct archive_link *link,
 
 /* Delete the indices of the expired months, whatever suffix their names have. */
 MUST_USE struct status archive_ledger_purge(struct archive_link *link,
-                                            const struct codec_list *ledger);
+                                            const union list_of_archive_month *ledger);
 
 #endif

@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/opensearch.h"
@@ -248,7 +249,7 @@ static void withhold_login(const struct archive_link *link, json_t *error)
     json_t *cause = json_array_get(json_object_get(error, "root_cause"), 0);
     json_t *quoted = cause != NULL ? cause : error;
     const char *line = link->authorization.pages;
-    for (size_t i = 0; line != NULL && i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; line != NULL && i < COUNT(keys); i++) {
         const struct slice text = json_text(quoted, keys[i]);
         const struct slice token = slice_before_any(slice_of(line + strlen(AUTHORIZATION)), "=");
         if ((token.size > 0 && slice_contains(text, token)) ||

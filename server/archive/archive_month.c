@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "protocol/record.h"
 #include "store/retention_view.h"
 
@@ -24,13 +25,13 @@ uint64_t archive_month_start_ms(uint64_t month)
         return RECORD_TIME_MAX_MS + 1;
     }
     return (uint64_t)clock_days_from_civil((int64_t)(month / 12), (unsigned)(month % 12 + 1), 1) *
-           RETENTION_DAY_MS;
+           DAY_MS;
 }
 
 uint64_t archive_month_of(uint64_t at_ms)
 {
     /* No year is longer, so this is not beyond the month. */
-    const uint64_t guess = (1970 + at_ms / (366 * RETENTION_DAY_MS)) * 12;
+    const uint64_t guess = (1970 + at_ms / (366 * DAY_MS)) * 12;
     uint64_t month = guess < MONTH_FIRST ? MONTH_FIRST : guess;
     while (month < ARCHIVE_MONTH_LAST && archive_month_start_ms(month + 1) <= at_ms) {
         month++;
@@ -82,11 +83,11 @@ struct archive_expiry archive_expiry_plan(struct store *store, const struct arch
                                           uint64_t days, uint64_t now_ms)
 {
     struct retention_view kept;
-    if (days == 0 || days * RETENTION_DAY_MS >= now_ms ||
-        failed(store_retention(store, now_ms, &kept)) || !kept.is_counted) {
+    if (days == 0 || days * DAY_MS >= now_ms || failed(store_retention(store, now_ms, &kept)) ||
+        !kept.is_counted) {
         return (struct archive_expiry){0};
     }
-    const uint64_t cutoff_ms = now_ms - days * RETENTION_DAY_MS;
+    const uint64_t cutoff_ms = now_ms - days * DAY_MS;
     uint64_t held_from_ms[RETENTION_CLASS_COUNT];
     uint64_t kept_from_ms[RETENTION_CLASS_COUNT];
     for (size_t i = 0; i < RETENTION_CLASS_COUNT; i++) {

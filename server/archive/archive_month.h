@@ -11,13 +11,14 @@
 #ifndef SERVER_ARCHIVE_MONTH_H
 #define SERVER_ARCHIVE_MONTH_H
 
+#include "base/units.h"
 #include "store/archive.h"
 #include "store/command.h"
 
 #define ARCHIVE_INDEX_SIZE (STORE_NAME_SIZE_MAX + 32)
 
 /* Shorter than any month. */
-#define ARCHIVE_OVERDUE_MS (28 * UINT64_C(86400000))
+#define ARCHIVE_OVERDUE_MS (28 * DAY_MS)
 
 /* Times before 2000 and after 2099 share the outermost months, so that a bad log makes few indices. */
 uint64_t archive_month_of(uint64_t at_ms);

@@ -156,7 +156,7 @@ void archive_reach_end(struct archive_reach *reach)
     archive_overlap_release(&reach->overlap);
     archive_link_destroy(reach->link);
     reach->link = NULL;
-    reach->months = (struct codec_list){0};
+    reach->months = (union list_of_archive_month){0};
     reach->misdated = (struct misdated){0};
     arena_release(&reach->arena);
 }
@@ -306,7 +306,7 @@ static uint64_t end_after(const struct archive_reach *reach, uint64_t span_ms)
 /* The ledger may be a minute old, so each read takes its own census. */
 static struct status take_census(struct archive_reach *reach)
 {
-    const struct codec_list ledger = reach->months;
+    const union list_of_archive_month ledger = reach->months;
     const uint64_t began_ms = clock_monotonic_ms();
     if (began_ms < reach->shared->silent_until_ms) {
         return fail_as(STATUS_TIMEOUT, CODED_LINK_SILENT());

@@ -80,7 +80,7 @@ struct archive_reach {
     struct period compared;
     /* The ledger; once `is_counted`, as this read's own census has found it. */
     struct arena arena;
-    struct codec_list months;
+    union list_of_archive_month months;
     bool is_counted;
     /* What only the archive has since a restore, though the cluster answers for it. */
     struct archive_difference unfetched;

@@ -36,7 +36,7 @@ static json_t *query_of(const struct archive_recall *recall)
                      archive_query_key(RECORD_KEY_VERDICT, slice_of(FILE_FINDING)));
 }
 
-static void note_loss(struct archive_recall *recall, const struct codec_list *months)
+static void note_loss(struct archive_recall *recall, const union list_of_archive_month *months)
 {
     const struct archive_month *lines = months->items;
     for (size_t i = 0; i < months->count; i++) {
@@ -49,9 +49,8 @@ static void note_loss(struct archive_recall *recall, const struct codec_list *mo
 
 static bool has_value(const struct message_record *message, struct slice value)
 {
-    const struct record_observable *observables = message->observables.items;
     for (size_t i = 0; i < message->observables.count; i++) {
-        if (slice_equal(observables[i].value, value)) {
+        if (slice_equal(message->observables.items[i].value, value)) {
             return true;
         }
     }
@@ -97,7 +96,7 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
         const struct slice digest = arena_copy(&recall->chore.arena, file_of(recall, original));
         all[0] = (struct record_observable){.type = slice_of("sha256"), .value = digest};
         for (size_t at = 0; at < count; at++) {
-            all[at + 1] = ((const struct record_observable *)copy->observables.items)[at];
+            all[at + 1] = copy->observables.items[at];
         }
         copy->observables = (union list_of_record_observable){.items = all, .count = count + 1};
         ((struct message_story *)recall->stories.items)[recall->stories.count++] = stories[i];
@@ -151,7 +150,7 @@ static struct status search_page(struct chore *chore)
     if (!failed(status)) {
         status = read_page(recall);
     }
-    struct codec_list months = {0};
+    union list_of_archive_month months = {0};
     if (!failed(status)) {
         status = archive_ledger_count(recall->link, &recall->ledger, &chore->arena, &months);
     }

@@ -33,7 +33,7 @@ struct archive_recall {
     bool has_loss;
     /* The last page of the search: the ledger before it, a list of struct message_story, and where
      * to go on; zero at the end. The lists are in the chore's arena. */
-    struct codec_list ledger;
+    union list_of_archive_month ledger;
     struct codec_list stories;
     struct record_position next;
     /* Of the last search that has ended. */

@@ -38,7 +38,7 @@ static const struct {
     {ARCHIVE_FIELD_KEY_LEVEL_8, RECORD_DETAILS_LEVEL},
 };
 
-#define LEVEL_FIELD_COUNT (sizeof level_fields / sizeof level_fields[0])
+#define LEVEL_FIELD_COUNT COUNT(level_fields)
 
 /* What muster's queries use in the indices of every release, beside the keys. */
 static const char *const queried_fields[] = {
@@ -263,9 +263,7 @@ static bool is_mapped_as(json_t *mappings, const json_t *own, const char *field,
     json_t *value;
     json_object_foreach(mapping, parameter, value)
     {
-        if (!texts_have(harmless_parameters,
-                        sizeof harmless_parameters / sizeof harmless_parameters[0],
-                        slice_of(parameter)) &&
+        if (!texts_have(harmless_parameters, COUNT(harmless_parameters), slice_of(parameter)) &&
             !json_equal(value, json_object_get(json_object_get(own, field), parameter))) {
             return false;
         }
@@ -277,7 +275,7 @@ static bool is_mapped_as(json_t *mappings, const json_t *own, const char *field,
 static bool find_difference(json_t *mappings, const json_t *own, char out[ARCHIVE_FIELD_SIZE])
 {
     uint64_t level = RECORD_KEYS_LEVEL;
-    for (size_t i = 0; i < sizeof queried_fields / sizeof queried_fields[0]; i++) {
+    for (size_t i = 0; i < COUNT(queried_fields); i++) {
         if (!is_mapped_as(mappings, own, queried_fields[i], true)) {
             (void)snprintf(out, ARCHIVE_FIELD_SIZE, "%s", queried_fields[i]);
             return true;

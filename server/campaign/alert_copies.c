@@ -30,25 +30,24 @@ static bool find_reported(struct report *report, uint64_t alert, struct wave_mem
         return false;
     }
     *member = wave_member_make(report, &identity.record);
-    wave_author_find(&identity.record,
-                     (const struct rpc_reported_mail *)query.mails.items + identity.index, author);
+    wave_author_find(&identity.record, query.mails.items + identity.index, author);
     return true;
 }
 
 /* Of struct observable: what the triage has used. */
-static struct codec_list list_used(struct report *report, struct slice search)
+static union list_of_observable list_used(struct report *report, struct slice search)
 {
     struct search_terms terms = {0};
     if (failed(search_terms_parse(search, &report->arena, &terms))) {
-        return (struct codec_list){0};
+        return (union list_of_observable){0};
     }
-    const struct codec_list named = wave_past_list_named(&report->arena, &terms);
+    const union list_of_record_observable named = wave_past_list_named(&report->arena, &terms);
     const struct record_observable *all = named.items;
     struct observable *used = arena_alloc(&report->arena, named.count, sizeof *used);
     for (size_t i = 0; i < named.count; i++) {
         used[i] = (struct observable){all[i].type, all[i].value};
     }
-    return (struct codec_list){used, named.count};
+    return (union list_of_observable){.items = used, .count = named.count};
 }
 
 const bool *alert_copies_find(struct report *report, const struct alert_view *alert,

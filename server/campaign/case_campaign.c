@@ -31,8 +31,9 @@ static bool is_of_search(const struct case_view *view, const struct rpc_wave *wa
     return wave->sequence != 0 ? wave->is_of_search : !has_site;
 }
 
-static struct codec_list list_telling(const struct case_view *view, const struct rpc_wave *wave,
-                                      bool takes_all, struct arena *arena)
+static union list_of_case_observable list_telling(const struct case_view *view,
+                                                  const struct rpc_wave *wave, bool takes_all,
+                                                  struct arena *arena)
 {
     const struct case_observable *all = view->observables.items;
     struct case_observable *kept =
@@ -46,13 +47,13 @@ static struct codec_list list_telling(const struct case_view *view, const struct
         }
     }
     for (size_t i = 0; i < wave->sites.count; i++) {
-        const struct slice site = ((const struct slice *)wave->sites.items)[i];
+        const struct slice site = wave->sites.items[i];
         const char *type = observable_type_of_value(site);
         if (type != NULL) {
             kept[count++] = (struct case_observable){.observable = {slice_of(type), site}};
         }
     }
-    return (struct codec_list){kept, count};
+    return (union list_of_case_observable){.items = kept, .count = count};
 }
 
 /* The search words for the classes that a judgement replaces, and for what it adds. */
@@ -130,8 +131,7 @@ void case_campaign_init(struct case_campaign *campaign, const struct case_view *
     struct slice *searches = arena_alloc(arena, 1 + wave->more_searches.count, sizeof *searches);
     searches[0] = case_campaign_widen_search(wave->search, arena);
     for (size_t i = 0; i < wave->more_searches.count; i++) {
-        searches[1 + i] =
-            case_campaign_widen_search(((const struct slice *)wave->more_searches.items)[i], arena);
+        searches[1 + i] = case_campaign_widen_search(wave->more_searches.items[i], arena);
     }
     const bool has_start = wave->since_ms != 0 && wave->since_ms <= wave->first_ms;
     *campaign = (struct case_campaign){

@@ -25,10 +25,10 @@ struct case_campaign {
     /* Records up to this sequence were stored before the case. 0 if the case is older than WAVE_WATCH_LEVEL. */
     uint64_t sequence;
     /* Of struct case_observable: the sites, and after a triage the addresses that get replies. */
-    struct codec_list telling;
+    union list_of_case_observable telling;
     bool is_of_search;
     /* A set of case_marks_key(): the messages that a containment has released. */
-    struct codec_list harmless;
+    union codec_texts harmless;
 };
 
 /* False if `wave` is empty, or if the containments have only released mail. `*out` lies in `arena`, and borrows. */

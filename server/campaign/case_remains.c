@@ -8,6 +8,7 @@
 #include <openssl/sha.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/cases.h"
@@ -71,9 +72,8 @@ static void read_people(struct reading *reading)
                                  .context = reading,
                                  .skips = is_released,
                                  .judge_host = judge_other_host};
-    const struct case_observable *telling = campaign->telling.items;
     for (size_t i = 0; i < campaign->telling.count; i++) {
-        wave_add_telling(report, &telling[i].observable, campaign->since_ms, &wave);
+        wave_add_telling(report, &campaign->telling.items[i].observable, campaign->since_ms, &wave);
     }
     const struct rpc_affected_query asked = {.list = slice_of(affected_list_name(AFFECTED_COPIES))};
     if (!failed(report->status)) {
@@ -85,9 +85,10 @@ static void read_people(struct reading *reading)
     }
 }
 
-static struct codec_list rows_of(const struct reading *reading, enum affected_list list)
+static union list_of_rpc_affected_row rows_of(const struct reading *reading,
+                                              enum affected_list list)
 {
-    return ((const struct rpc_affected_list *)reading->affected.lists.items)[list].rows;
+    return reading->affected.lists.items[list].rows;
 }
 
 /* ---- Sites ---- */
@@ -115,7 +116,8 @@ static bool has_host(const struct reading *reading, struct slice url)
 }
 
 /* A row has one URL for all its requests to a host. So links on a shared host have the same requests. */
-static void add_requests(struct codec_list rows, struct slice site, struct rpc_left_item *sum)
+static void add_requests(union list_of_rpc_affected_row rows, struct slice site,
+                         struct rpc_left_item *sum)
 {
     const struct rpc_affected_row *all = rows.items;
     const struct slice host = is_link(site) ? record_url_host(site) : site;
@@ -136,11 +138,12 @@ static void add_site(struct reading *reading, struct slice site)
         add_requests(rows_of(reading, AFFECTED_SAME_HOST), site, &reached);
     }
     /* A block of one link says nothing of its neighbours. */
-    const struct codec_list rows = rows_of(reading, AFFECTED_BLOCKED);
+    const union list_of_rpc_affected_row rows = rows_of(reading, AFFECTED_BLOCKED);
     for (size_t i = 0; i < rows.count; i++) {
-        struct rpc_affected_row *row = (struct rpc_affected_row *)rows.items + i;
+        struct rpc_affected_row *row = rows.items + i;
         if (!is_link(site) || slice_equal(row->detail, site)) {
-            add_requests((struct codec_list){row, 1}, site, &blocked);
+            add_requests((union list_of_rpc_affected_row){.items = row, .count = 1}, site,
+                         &blocked);
         }
     }
     reading->out->items[reading->out->count++] =
@@ -164,9 +167,9 @@ static void add_sites(struct reading *reading)
 /* Add a remain for each row. merge_remains() makes one of those of a person. */
 static void add_rows(struct reading *reading, enum affected_list list, enum left_kind kind)
 {
-    const struct codec_list rows = rows_of(reading, list);
+    const union list_of_rpc_affected_row rows = rows_of(reading, list);
     for (size_t i = 0; i < rows.count; i++) {
-        const struct rpc_affected_row *row = (const struct rpc_affected_row *)rows.items + i;
+        const struct rpc_affected_row *row = rows.items + i;
         /* Everybody connects to a shared host. Only a recipient may have done so for the link. */
         if ((list == AFFECTED_SAME_HOST && !row->recipient && !has_host(reading, row->detail)) ||
             (list == AFFECTED_RECEIVED && row->removed == 0)) {
@@ -257,7 +260,7 @@ static int compare_with_tick(const void *key, const void *tick)
     return number_compare(*(const uint64_t *)key, ((const struct case_tick_view *)tick)->key);
 }
 
-static void find_tick(struct remain *remain, struct codec_list ticks)
+static void find_tick(struct remain *remain, union list_of_case_tick_view ticks)
 {
     if (remain->state != REMAIN_OPEN || ticks.count == 0) {
         return;
@@ -286,7 +289,7 @@ static void note_unseen_clicks(struct reading *reading)
 }
 
 void case_remains_read(struct report *report, const struct case_campaign *campaign,
-                       struct codec_list ticks, struct case_remains *out)
+                       union list_of_case_tick_view ticks, struct case_remains *out)
 {
     static const struct {
         enum affected_list list;
@@ -294,7 +297,7 @@ void case_remains_read(struct report *report, const struct case_campaign *campai
     } sources[] = {{AFFECTED_CLICKED, LEFT_CLICKED},  {AFFECTED_SAME_HOST, LEFT_CONNECTED},
                    {AFFECTED_REPLIED, LEFT_REPLIED},  {AFFECTED_COPIES, LEFT_MAILBOX},
                    {AFFECTED_RECEIVED, LEFT_MAILBOX}, {AFFECTED_HELD, LEFT_HELD}};
-    const size_t source_count = sizeof sources / sizeof sources[0];
+    const size_t source_count = COUNT(sources);
     struct reading reading = {.report = report, .campaign = campaign, .out = out};
     *out = (struct case_remains){0};
     read_people(&reading);
@@ -322,7 +325,7 @@ void case_remains_read(struct report *report, const struct case_campaign *campai
     note_unseen_clicks(&reading);
 }
 
-struct codec_list case_remains_list_sites(const struct case_remains *remains, struct arena *arena)
+union codec_texts case_remains_list_sites(const struct case_remains *remains, struct arena *arena)
 {
     struct slice *names = arena_alloc(arena, RPC_AFFECTED_LINKS_MAX, sizeof *names);
     size_t count = 0;
@@ -331,7 +334,7 @@ struct codec_list case_remains_list_sites(const struct case_remains *remains, st
             names[count++] = remains->items[i].item.name;
         }
     }
-    return (struct codec_list){names, count};
+    return (union codec_texts){.items = names, .count = count};
 }
 
 struct rpc_left_group case_remains_group(const struct case_remains *remains, enum left_kind kind,

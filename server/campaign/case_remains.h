@@ -36,10 +36,10 @@ struct case_remains {
 
 /* `ticks` is a list of struct case_tick_view. All lies in the report's arena. Lack of time is no failure. */
 void case_remains_read(struct report *report, const struct case_campaign *campaign,
-                       struct codec_list ticks, struct case_remains *out);
+                       union list_of_case_tick_view ticks, struct case_remains *out);
 
 /* The names of the sites, as texts. */
-struct codec_list case_remains_list_sites(const struct case_remains *remains, struct arena *arena);
+union codec_texts case_remains_list_sites(const struct case_remains *remains, struct arena *arena);
 
 /* The group has no items if the kind has none. It borrows. */
 struct rpc_left_group case_remains_group(const struct case_remains *remains, enum left_kind kind,

@@ -8,11 +8,12 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "node/daemon.h"
 #include "store/alerts.h"
 
 #define REPEAT_MS 600000U
-#define RECENT_MS (30 * UINT64_C(86400000))
+#define RECENT_MS (30 * DAY_MS)
 #define RETRY_MS 2000U
 
 _Static_assert(JUDGEMENT_STEP_MAX <= STORE_RECORDS_MAX, "a step is one submission");

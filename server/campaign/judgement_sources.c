@@ -35,12 +35,12 @@ struct status judgement_sources_list(struct store *store, struct arena *arena,
                                      union judgement_source_list *out)
 {
     struct arena scratch = {0};
-    struct codec_list alerts = {0};
+    union list_of_alert_view alerts = {0};
     struct status status = store_flushed_alerts(store, &scratch, &alerts);
     *out = (union judgement_source_list){0};
     out->items = arena_alloc(arena, alerts.count + STORE_CASES_MAX, sizeof *out->items);
     for (size_t i = 0; i < alerts.count; i++) {
-        const struct alert_view *alert = (const struct alert_view *)alerts.items + i;
+        const struct alert_view *alert = alerts.items + i;
         const uint64_t at_ms = number_max(alert->done_ms, alert->finding.last_ms);
         if (alert_calls_phishing(alert)) {
             out->items[out->count++] =
@@ -70,7 +70,7 @@ struct step {
     struct store *store;
     struct arena *arena;
     struct judgement_source source;
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     struct message_finder finder;
     /* The messages that were found, each as a part with its present judgement, and their marks. */
     struct message_record *parts;

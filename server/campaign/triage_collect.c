@@ -96,7 +96,7 @@ static bool is_of_outgoing_domain(const struct triage_features *features, struct
 {
     struct slice sender = features->record->sender;
     return triage_features_are_outgoing(features) &&
-           triage_is_own(address, &(struct codec_list){.items = &sender, .count = 1});
+           triage_is_own(address, &(union codec_texts){.items = &sender, .count = 1});
 }
 
 static bool is_own_domain(const struct triage_features *features, struct slice domain)
@@ -139,8 +139,8 @@ static void add_other_senders(struct triage_features *features)
 {
     struct report *report = features->report;
     for (size_t i = 0; i < features->senders.count; i++) {
-        const struct slice address = triage_normalise(
-            report, RECORD_KEY_SENDER, ((const struct slice *)features->senders.items)[i]);
+        const struct slice address =
+            triage_normalise(report, RECORD_KEY_SENDER, features->senders.items[i]);
         struct triage_feature sender = triage_feature_make(report, FEATURE_SENDER, address);
         if (judge_unlisted(features, &sender,
                            sender_is_tagged(address) ? HISTORY_OF_DOMAIN : HISTORY_OF_ADDRESS)) {
@@ -178,9 +178,8 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
         return;
     }
     /* The sender writes the header To, often with the address of From. */
-    const struct codec_list *recipients = features->record->mid != 0
-                                              ? &features->record->recipients.any
-                                              : &features->mail->recipients;
+    const union codec_texts *recipients =
+        features->record->mid != 0 ? &features->record->recipients : &features->mail->recipients;
     if (header.is_used &&
         (triage_is_own(address, recipients) || is_own_domain(features, domain_of(address)) ||
          is_of_outgoing_domain(features, address))) {
@@ -194,7 +193,8 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
 
 /* ---- Links and files ---- */
 
-static void add_files(struct triage_features *features, const struct codec_list *files)
+static void add_files(struct triage_features *features,
+                      const union list_of_message_attachment *files)
 {
     const struct message_attachment *items = files->items;
     struct report *report = features->report;
@@ -300,7 +300,7 @@ static void set_aside_own_links(struct triage_features *features)
         const struct slice host = is_link ? record_url_host(feature->value) : feature->value;
         if (feature->is_used && (is_link || feature->kind == FEATURE_HOST) &&
             (is_own_domain(features, host) ||
-             (!is_outgoing && affected_is_own_domain(host, &features->record->recipients.any)))) {
+             (!is_outgoing && affected_is_own_domain(host, &features->record->recipients)))) {
             set_aside(feature, REASON_FOOTER);
         }
     }
@@ -407,7 +407,7 @@ void triage_collect(struct triage_features *features)
     const struct codec_list links = triage_links_list(features);
     add_links(features, links, add_host);
     add_files(features, &mail->files);
-    add_files(features, &record->attachments.any);
+    add_files(features, &record->attachments);
     add_links(features, links, add_whole_link);
     set_aside_shared(features);
     set_aside_own_links(features);

@@ -5,6 +5,7 @@
  */
 #include "triage_doubts.h"
 
+#include "base/array.h"
 #include "reports/malware.h"
 #include "triage_others.h"
 #include "triage_plan.h"
@@ -22,17 +23,16 @@ static struct triage_others compare(const struct triage_features *features, stru
 }
 
 static void add_nearby(const struct triage_features *features, const struct triage_feature *feature,
-                       struct codec_list *nearby)
+                       union codec_texts *nearby)
 {
     if (nearby->count < TRIAGE_NEARBY_MAX) {
         struct buffer text = {0};
         buffer_print(&text, "%.*s %s", SLICE_ARG(feature->query), triage_plan_mail_text(features));
-        ((struct slice *)nearby->items)[nearby->count++] =
-            report_keep_text(features->report, &text);
+        nearby->items[nearby->count++] = report_keep_text(features->report, &text);
     }
 }
 
-static uint64_t count_aside(const struct triage_features *features, struct codec_list *nearby)
+static uint64_t count_aside(const struct triage_features *features, union codec_texts *nearby)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < features->count; i++) {
@@ -48,7 +48,7 @@ static uint64_t count_aside(const struct triage_features *features, struct codec
     return count;
 }
 
-static void add_left_out(const struct triage_features *features, struct codec_list *nearby)
+static void add_left_out(const struct triage_features *features, union codec_texts *nearby)
 {
     uint64_t shared = 0;
     for (size_t i = 0; i < features->outsider_count; i++) {
@@ -61,7 +61,7 @@ static void add_left_out(const struct triage_features *features, struct codec_li
     }
 }
 
-static uint64_t count_same_sender(const struct triage_features *features, struct codec_list *nearby)
+static uint64_t count_same_sender(const struct triage_features *features, union codec_texts *nearby)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < features->count; i++) {
@@ -82,7 +82,7 @@ static uint64_t count_same_sender(const struct triage_features *features, struct
 }
 
 static uint64_t count_same_subject(const struct triage_features *features,
-                                   struct codec_list *nearby)
+                                   union codec_texts *nearby)
 {
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
@@ -98,7 +98,7 @@ static uint64_t count_same_subject(const struct triage_features *features,
     return 0;
 }
 
-static bool has_malware_outside(const struct triage_features *features, struct codec_list *nearby)
+static bool has_malware_outside(const struct triage_features *features, union codec_texts *nearby)
 {
     const struct search_choice infected[] = {{RECORD_KEY_VERDICT, slice_of("malware")},
                                              {RECORD_KEY_VERDICT, slice_of("virus")}};
@@ -109,8 +109,7 @@ static bool has_malware_outside(const struct triage_features *features, struct c
         }
         struct search_plan plan = plan_mail(features, file);
         if (malware_finding_of(features->record) == NULL) {
-            triage_plan_require(features->report, &plan, infected,
-                                sizeof infected / sizeof infected[0]);
+            triage_plan_require(features->report, &plan, infected, COUNT(infected));
         }
         if (compare(features, plan).unmatched_count > 0) {
             add_nearby(features, file, nearby);

@@ -21,7 +21,7 @@ struct triage_doubts {
      * simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
     bool has_malware_outside;
     /* Texts: searches that find the mail of all these, and that of known senders which was left out. */
-    struct codec_list nearby;
+    union codec_texts nearby;
 };
 
 struct triage_doubts triage_doubts_find(const struct triage_features *features);

@@ -5,10 +5,9 @@
  */
 #include "triage_features.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/mail.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct {
     /* As the RPC has it. */
@@ -136,11 +135,11 @@ static const struct triage_feature *find_host_of_link(const struct triage_featur
     return NULL;
 }
 
-static struct status switch_all(struct triage_features *features, struct codec_list names,
+static struct status switch_all(struct triage_features *features, union codec_texts names,
                                 bool is_used)
 {
     for (size_t i = 0; i < names.count; i++) {
-        const struct slice name = ((const struct slice *)names.items)[i];
+        const struct slice name = names.items[i];
         if (switch_by_name(features, name, is_used)) {
             continue;
         }
@@ -163,7 +162,7 @@ struct status triage_features_switch(struct triage_features *features,
     return switch_all(features, asked->ignore, false);
 }
 
-struct codec_list triage_features_view(const struct triage_features *features)
+union list_of_rpc_triage_feature triage_features_view(const struct triage_features *features)
 {
     struct rpc_triage_feature *views =
         arena_alloc(&features->report->arena, features->count, sizeof *views);
@@ -182,12 +181,12 @@ struct codec_list triage_features_view(const struct triage_features *features)
                                                .earlier_requests = feature->earlier_requests,
                                                .at_least = feature->may_have_more};
     }
-    return (struct codec_list){views, features->count};
+    return (union list_of_rpc_triage_feature){.items = views, .count = features->count};
 }
 
 /* ---- Comparing a message ---- */
 
-struct codec_list triage_features_of(const struct triage_features *features,
+union codec_texts triage_features_of(const struct triage_features *features,
                                      const struct message_record *message)
 {
     bool has_kind[COUNT(kinds)] = {0};
@@ -202,7 +201,7 @@ struct codec_list triage_features_of(const struct triage_features *features,
             names[count++] = slice_of(kinds[kind].name);
         }
     }
-    return (struct codec_list){names, count};
+    return (union codec_texts){.items = names, .count = count};
 }
 
 bool triage_features_match(const struct triage_features *features,

@@ -110,7 +110,7 @@ struct triage_features {
     const struct rpc_reported_mail *mail;
     const struct message_record *record;
     /* As in struct rpc_triage_query. */
-    struct codec_list senders;
+    union codec_texts senders;
     /* The wave's period begins here. */
     uint64_t since_ms;
     /* What was seen in this time makes a link or a file familiar. */
@@ -179,12 +179,12 @@ MUST_USE struct status triage_features_switch(struct triage_features *features,
                                               const struct rpc_triage_query *asked);
 
 /* A list of struct rpc_triage_feature. */
-struct codec_list triage_features_view(const struct triage_features *features);
+union list_of_rpc_triage_feature triage_features_view(const struct triage_features *features);
 
 /* ---- Comparing a message ---- */
 
 /* The kinds of the used features that a message has, each once: texts. */
-struct codec_list triage_features_of(const struct triage_features *features,
+union codec_texts triage_features_of(const struct triage_features *features,
                                      const struct message_record *message);
 
 /* Whether a message has a feature that is used. */

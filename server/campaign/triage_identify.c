@@ -5,19 +5,19 @@
  */
 #include "triage_identify.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "protocol/sender_tag.h"
 #include "reports/affected_links.h"
 #include "reports/search_gaps.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Between the clocks of a gateway and a mail server. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
 
 /* A time without a zone can be so far from its moment. */
-#define ZONE_SLACK_MS (26 * REPORT_HOUR_MS)
+#define ZONE_SLACK_MS (26 * HOUR_MS)
 
 /* Zones differ by half hours, and a mail is seldom under way for longer than this. */
 #define ZONE_STEP_MS UINT64_C(1800000)
@@ -140,11 +140,11 @@ static bool has(const struct message_record *record, enum record_key_kind kind, 
 }
 
 static bool has_any(const struct message_record *record, enum record_key_kind kind,
-                    const struct codec_list *texts)
+                    const union codec_texts *texts)
 {
     bool found = false;
     for (size_t i = 0; i < texts->count && !found; i++) {
-        found = has(record, kind, ((const struct slice *)texts->items)[i]);
+        found = has(record, kind, texts->items[i]);
     }
     return found;
 }
@@ -266,10 +266,10 @@ static void add_choice(struct search_term *term, enum record_key_kind kind, stru
 }
 
 static void add_choices(struct search_term *term, enum record_key_kind kind,
-                        const struct codec_list *texts)
+                        const union codec_texts *texts)
 {
     for (size_t i = 0; i < texts->count; i++) {
-        add_choice(term, kind, ((const struct slice *)texts->items)[i]);
+        add_choice(term, kind, texts->items[i]);
     }
 }
 
@@ -339,7 +339,7 @@ static struct triage_identity identify(struct report *report, const struct rpc_r
 
 /* ---- The mails of a file ---- */
 
-bool triage_is_own(struct slice address, const struct codec_list *recipients)
+bool triage_is_own(struct slice address, const union codec_texts *recipients)
 {
     return affected_is_own_domain(record_address_domain(address), recipients);
 }
@@ -348,7 +348,7 @@ static bool is_from_outside(const struct triage_identity *mail)
 {
     return mail->key != TRIAGE_NOT_FOUND &&
            !slice_equal(mail->record.direction, slice_of("outgoing")) &&
-           !triage_is_own(mail->record.sender, &mail->record.recipients.any);
+           !triage_is_own(mail->record.sender, &mail->record.recipients);
 }
 
 /* Whether a mail comes from another domain and quotes its own recipient's thread, as no report does. */
@@ -363,11 +363,11 @@ static bool continues_thread(const struct rpc_reported_mail *mail,
     const struct message_record *record = &quoted_found->record;
     if (is_from_outside(quoted_found)) {
         return has_any(record, RECORD_KEY_RECIPIENT, &mail->recipients) &&
-               !triage_is_own(mail->from, &record->recipients.any);
+               !triage_is_own(mail->from, &record->recipients);
     }
     bool is_answer = has_any(record, RECORD_KEY_SENDER, &mail->recipients);
     for (size_t i = 0; i < mail->recipients.count && !is_answer; i++) {
-        is_answer = slice_equal(quoted->from, ((const struct slice *)mail->recipients.items)[i]);
+        is_answer = slice_equal(quoted->from, mail->recipients.items[i]);
     }
     return is_answer;
 }
@@ -376,7 +376,7 @@ static bool continues_thread(const struct rpc_reported_mail *mail,
 static bool is_answer_to(const struct message_record *record, struct slice address)
 {
     return has(record, RECORD_KEY_RECIPIENT, address) &&
-           !triage_is_own(record->sender, &(struct codec_list){.items = &address, .count = 1});
+           !triage_is_own(record->sender, &(union codec_texts){.items = &address, .count = 1});
 }
 
 /* Whether a logged mail from an own address, abused or forged, goes to the people of its quote. */
@@ -394,7 +394,7 @@ static bool continues_own_thread(const struct rpc_reported_mail *mail,
         return true;
     }
     if (slice_equal(quoted_record->direction, slice_of("incoming"))) {
-        return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients.any) &&
+        return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients) &&
                !has(quoted_record, RECORD_KEY_RECIPIENT, sender_strip_batv(record->sender));
     }
     return has(record, RECORD_KEY_SENDER, quoted->from) ||
@@ -440,7 +440,8 @@ static size_t choose_mail(const struct rpc_reported_mail *mails,
     return count - 1;
 }
 
-struct triage_identity triage_identify(struct report *report, const struct codec_list *mails,
+struct triage_identity triage_identify(struct report *report,
+                                       const union list_of_rpc_reported_mail *mails,
                                        struct rpc_freshness *gaps)
 {
     const struct rpc_reported_mail *items = mails->items;

@@ -42,13 +42,14 @@ struct triage_identity {
 };
 
 /* `mails` has at least one struct rpc_reported_mail. What the searches may lack is added to `gaps`. */
-struct triage_identity triage_identify(struct report *report, const struct codec_list *mails,
+struct triage_identity triage_identify(struct report *report,
+                                       const union list_of_rpc_reported_mail *mails,
                                        struct rpc_freshness *gaps);
 
 /* When the mail arrived, as far as the file tells; 0 if it does not. */
 uint64_t triage_time_of(const struct rpc_reported_mail *mail);
 
 /* Whether affected_is_own_domain() holds for the domain of an address. */
-bool triage_is_own(struct slice address, const struct codec_list *recipients);
+bool triage_is_own(struct slice address, const union codec_texts *recipients);
 
 #endif

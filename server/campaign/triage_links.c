@@ -49,10 +49,10 @@ struct sample {
 static struct status visit_sample(void *context, const struct message_story *story)
 {
     struct sample *sample = context;
-    const struct record_observable *observables = story->whole.observables.items;
     char buffers[2][RECORD_KEY_SIZE_MAX + 1];
     for (size_t i = 0; i < story->whole.observables.count; i++) {
-        const struct slice url = affected_link_target(observables[i].value, buffers[0]);
+        const struct slice url =
+            affected_link_target(story->whole.observables.items[i].value, buffers[0]);
         struct slice carried;
         if (url.size == 0 || !slice_equal(record_url_host(url), sample->host)) {
             continue;
@@ -173,9 +173,9 @@ static void keep_url(struct report *report, struct slice link, struct codec_list
     }
 }
 
-struct codec_list triage_links_of_file(const struct rpc_reported_mail *mail)
+union codec_texts triage_links_of_file(const struct rpc_reported_mail *mail)
 {
-    struct codec_list links = mail->links;
+    union codec_texts links = mail->links;
     if (mail->carried <= links.count) {
         links.count -= mail->carried;
     }
@@ -185,7 +185,7 @@ struct codec_list triage_links_of_file(const struct rpc_reported_mail *mail)
 struct codec_list triage_links_list(const struct triage_features *features)
 {
     struct report *report = features->report;
-    const struct codec_list read = triage_links_of_file(features->mail);
+    const union codec_texts read = triage_links_of_file(features->mail);
     const struct record_observable *observables = features->record->observables.items;
     const size_t count_max = read.count + features->record->observables.count + 1;
     struct slice *urls = arena_alloc(&report->arena, count_max, sizeof *urls);
@@ -195,7 +195,7 @@ struct codec_list triage_links_list(const struct triage_features *features)
         .links =
             arena_alloc(&report->arena, count_max * (1 + LINK_CARRIED_MAX), sizeof *listing.links)};
     for (size_t i = 0; i < read.count; i++) {
-        keep_url(report, ((const struct slice *)read.items)[i], &listing.read);
+        keep_url(report, read.items[i], &listing.read);
     }
     listing.logged.items = urls + listing.read.count;
     for (size_t i = 0; i < features->record->observables.count; i++) {

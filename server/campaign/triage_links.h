@@ -39,7 +39,7 @@ struct triage_link {
 struct codec_list triage_links_list(const struct triage_features *features);
 
 /* Texts: the links of the file, without those that only stand inside another. */
-struct codec_list triage_links_of_file(const struct rpc_reported_mail *mail);
+union codec_texts triage_links_of_file(const struct rpc_reported_mail *mail);
 
 /* Whether the index does not yet have the targets of links such as the record's, so that known ones look new. */
 bool triage_links_await_index(const struct triage_features *features);

@@ -5,6 +5,7 @@
  */
 #include "triage_others.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "protocol/sender_tag.h"
 
@@ -86,7 +87,7 @@ static bool is_familiar(const struct triage_features *features, struct slice add
 {
     struct search_choice choices[] = {{RECORD_KEY_SENDER, address},
                                       {RECORD_KEY_RECIPIENT, address}};
-    return affected_probe_choices(features->report, choices, sizeof choices / sizeof choices[0],
+    return affected_probe_choices(features->report, choices, COUNT(choices),
                                   affected_memory_before(features->since_ms)) == FAMILIARITY_KNOWN;
 }
 

@@ -9,12 +9,14 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/mail.h"
 #include "protocol/answer_words.h"
 #include "protocol/delivery.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "protocol/record_action.h"
+#include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
 #include "reports/malware.h"
 #include "reports/search_notes.h"
@@ -32,7 +34,7 @@
 
 /* Without a day of logs, links and files are familiar if they were seen so long before the first
  * message of the mail's sender. */
-#define SHORT_LEAD_MS (3 * REPORT_HOUR_MS)
+#define SHORT_LEAD_MS (3 * HOUR_MS)
 
 /* Of a file's name in a note. */
 #define NAME_SIZE_MAX 60
@@ -69,9 +71,8 @@ static bool lacks_class(struct report *report, const char *class, struct period 
 static uint64_t count_history_days(struct report *report, uint64_t since_ms)
 {
     uint64_t days = HISTORY_DAYS_MIN;
-    while (days > 0 &&
-           lacks_class(report, RECORD_CLASS_MAIL,
-                       affected_memory_before(number_minus(since_ms, days * REPORT_DAY_MS)))) {
+    while (days > 0 && lacks_class(report, RECORD_CLASS_MAIL,
+                                   affected_memory_before(number_minus(since_ms, days * DAY_MS)))) {
         days--;
     }
     return days;
@@ -168,17 +169,16 @@ static void view_member(struct triage *triage, const struct message_record *reco
                         struct rpc_triage_member *out)
 {
     struct report *report = triage->report;
-    const struct slice *recipients = record->recipients.items;
     size_t size = 0;
-    *out = (struct rpc_triage_member){.serial = record->serial,
-                                      .mid = record->mid,
-                                      .at_ms = record->start_ms,
-                                      .sender = record->sender,
-                                      .subject = record->subject,
-                                      .disposition = result_of(record),
-                                      .recipient = record->recipients.count > 0 ? recipients[0]
-                                                                                : (struct slice){0},
-                                      .recipient_count = record->recipient_count};
+    *out = (struct rpc_triage_member){
+        .serial = record->serial,
+        .mid = record->mid,
+        .at_ms = record->start_ms,
+        .sender = record->sender,
+        .subject = record->subject,
+        .disposition = result_of(record),
+        .recipient = record->recipients.count > 0 ? record->recipients.items[0] : (struct slice){0},
+        .recipient_count = record->recipient_count};
     if (!failed(report->status)) {
         out->because = triage_features_of(&triage->features, record);
         report->status = codec_keep(&rpc_triage_member_codec, out, &report->arena, &size);
@@ -245,7 +245,7 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
 /* Its type follows from its form. */
 static void add_observable(struct triage *triage, struct slice value)
 {
-    struct codec_list *list = &triage->out->observables;
+    union list_of_record_observable *list = &triage->out->observables;
     for (size_t i = 0; i < list->count; i++) {
         if (slice_equal(triage->observables[i].value, value)) {
             return;
@@ -320,10 +320,9 @@ static void list_observables(struct triage *triage)
 
 static uint64_t count_wrapped(const struct rpc_affected_list *list)
 {
-    const struct rpc_affected_row *rows = list->rows.items;
     uint64_t count = 0;
     for (size_t i = 0; i < list->rows.count; i++) {
-        count += rows[i].wrapped;
+        count += list->rows.items[i].wrapped;
     }
     return count;
 }
@@ -408,9 +407,9 @@ static void add_unread(struct unread *unread, const struct rpc_reported_mail *ma
 {
     const struct rpc_unread_part *parts = mail->unread.items;
     for (size_t i = 0; i < mail->unread.count; i++) {
-        if (slice_equal(parts[i].format, slice_of("mbox"))) {
+        if (slice_equal(parts[i].format, slice_of(UNREAD_FORMAT_MBOX))) {
             unread->has_mbox = true;
-        } else if (slice_equal(parts[i].format, slice_of("script"))) {
+        } else if (slice_equal(parts[i].format, slice_of(UNREAD_FORMAT_SCRIPT))) {
             unread->script_name = slice_cut(parts[i].name, NAME_SIZE_MAX);
         } else if (unread->count < TRIAGE_UNREAD_MAX) {
             buffer_print(&unread->names, "%s%.*s", unread->count > 0 ? ", " : "",
@@ -425,7 +424,7 @@ static void note_unread(struct report *report, struct rpc_triage *out)
 {
     struct unread unread = {0};
     for (size_t i = 0; i < out->mails.count; i++) {
-        add_unread(&unread, (const struct rpc_reported_mail *)out->mails.items + i);
+        add_unread(&unread, out->mails.items + i);
     }
     if (unread.count > 0) {
         const struct slice names = report_keep_text(report, &unread.names);
@@ -505,7 +504,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->features.report = report;
     triage->features.own = own;
     triage->features.senders = asked->senders;
-    triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
+    triage->features.mail = asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);
     note_unread(report, out);

@@ -5,6 +5,7 @@
  */
 #include "wave_blocks.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "catalogue/groups.h"
@@ -37,13 +38,13 @@ struct choosing {
     struct report *report;
     const struct wave_reading *reading;
     const struct wave_model *model;
-    struct codec_list observables;
+    union list_of_observable observables;
     /* For reading the mail of all blocks. */
     uint64_t end_at_ms;
     /* The last host whose mail was all ticked. Many links may share it. */
     struct slice clear_host;
     /* A set: the reported mail's links whose host only held or dropped mail had before. */
-    struct codec_list stopped_links;
+    union codec_texts stopped_links;
     struct rpc_wave_block blocks[BLOCK_KIND_COUNT][OF_KIND_MAX];
     /* For each of `blocks`: a released member has it. */
     bool has_released[BLOCK_KIND_COUNT][OF_KIND_MAX];
@@ -281,7 +282,7 @@ static struct coded find_objection(const struct choosing *choosing, enum block_k
              !is_in_all_ticked(choosing->reading, kind, block),
          CODED_UNTICKED_NOT_IN_ALL()},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].applies) {
             return coded_make(&choosing->report->arena, rows[i].reason);
         }
@@ -336,20 +337,20 @@ static const struct wave_member *find_first_direct(const struct wave_reading *re
     return first;
 }
 
-static struct codec_list list_stopped_links(struct report *report, const struct wave_model *model)
+static union codec_texts list_stopped_links(struct report *report, const struct wave_model *model)
 {
-    const struct codec_list links = model->member->targets;
+    const union codec_texts links = model->member->targets;
     struct slice *stopped = arena_alloc(&report->arena, links.count, sizeof *stopped);
     size_t count = 0;
     for (size_t i = 0; model->is_reported && i < links.count; i++) {
-        const struct slice link = ((const struct slice *)links.items)[i];
+        const struct slice link = links.items[i];
         if (!affected_is_banner(link) &&
             wave_past_was_stopped(report, affected_host_choice(record_url_host(link)),
                                   model->since_ms)) {
             stopped[count++] = link;
         }
     }
-    return (struct codec_list){stopped, count};
+    return (union codec_texts){.items = stopped, .count = count};
 }
 
 /* Among `count` sorted blocks, after those that have at least as many messages. */
@@ -400,6 +401,7 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
         }
     }
     /* After a triage, what is suggested comes from the first ticked message, which had room. */
-    return (struct wave_blocks){
-        {blocks, count}, {more, more_count}, choosing.has_more_telling && !model->is_reported};
+    return (struct wave_blocks){{.items = blocks, .count = count},
+                                {.items = more, .count = more_count},
+                                choosing.has_more_telling && !model->is_reported};
 }

@@ -28,8 +28,8 @@
 /* In the report's arena. The last two are as in struct rpc_wave_plan. */
 struct wave_blocks {
     /* Of struct rpc_wave_block, without refusals. Those with the most messages come first. */
-    struct codec_list blocks;
-    struct codec_list more_blocks;
+    union list_of_rpc_wave_block blocks;
+    union codec_texts more_blocks;
     bool more_telling;
 };
 

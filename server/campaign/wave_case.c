@@ -135,7 +135,7 @@ static struct coded say_left(struct report *report, uint64_t id, bool is_stored)
 /* Of a large wave, a case keeps only the first messages. Any message of its period may be among the others. */
 static bool may_have(const struct rpc_wave *wave, const struct rpc_wave_message *message)
 {
-    const struct codec_list kept = wave->messages;
+    const union list_of_rpc_wave_message kept = wave->messages;
     if (kept.count < wave->message_count) {
         return message->at_ms >= wave->first_ms && message->at_ms <= wave->last_ms;
     }
@@ -204,14 +204,14 @@ void wave_case_mark(struct report *report, struct wave_reading *reading)
     mark_phishing(report, reading->members, reading->member_count + reading->nearby_count);
 }
 
-void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks)
+void wave_case_mark_blocks(struct report *report, uint64_t id, union list_of_rpc_wave_block blocks)
 {
     struct rpc_wave wave = {0};
     uint64_t found = id > 0 ? id - 1 : 0;
     const bool has_case =
         id > 0 && read_next(report, &report->arena, 0, &found, &wave) && found == id;
     for (size_t i = 0; i < blocks.count; i++) {
-        struct rpc_wave_block *block = (struct rpc_wave_block *)blocks.items + i;
+        struct rpc_wave_block *block = blocks.items + i;
         block->key = make_key(report, block->value);
         const bool is_stored = wave_set_has(wave.left, block->key);
         if (has_case && block->suggested && (is_stored || !wave.has_left)) {
@@ -241,12 +241,12 @@ void wave_case_mark_own(struct report *report, const struct rpc_wave *kept,
     }
 }
 
-struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
+union codec_texts wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
                                         const struct rpc_wave_query *query)
 {
     const size_t count = reading->member_count + reading->nearby_count;
     struct slice *keys = arena_alloc(arena, count, sizeof *keys);
-    struct codec_list set = {.items = keys};
+    union codec_texts set = {.items = keys};
     for (size_t i = 0; i < count && set.count < WAVE_MARKS_MAX; i++) {
         const struct wave_member *one = &reading->members[i];
         const bool is_left =
@@ -299,18 +299,18 @@ _Static_assert(offsetof(struct rpc_wave_person, person) + offsetof(struct rpc_wa
                    0,
                "each begins with its name");
 
-static struct codec_list name_people(struct arena *arena, struct codec_list rows)
+static union codec_texts name_people(struct arena *arena, union list_of_rpc_wave_person rows)
 {
     struct slice *names = arena_alloc(arena, rows.count, sizeof *names);
-    struct codec_list set = {names, rows.count};
+    union codec_texts set = {.items = names, .count = rows.count};
     for (size_t i = 0; i < rows.count; i++) {
-        names[i] = ((const struct rpc_wave_person *)rows.items)[i].person;
+        names[i] = rows.items[i].person;
     }
     wave_set_sort(&set);
     return set;
 }
 
-static void omit_people(struct arena *arena, struct rpc_wave_list *list, struct codec_list names)
+static void omit_people(struct arena *arena, struct rpc_wave_list *list, union codec_texts names)
 {
     const struct rpc_wave_person *all = list->rows.items;
     struct rpc_wave_person *rows = arena_alloc(arena, list->rows.count, sizeof *rows);
@@ -321,7 +321,7 @@ static void omit_people(struct arena *arena, struct rpc_wave_list *list, struct 
             rows[count++] = all[i];
         }
     }
-    list->rows = (struct codec_list){rows, count};
+    list->rows = (union list_of_rpc_wave_person){.items = rows, .count = count};
     list->people =
         number_max(list->people, named_count) - named_count + name_people(arena, list->rows).count;
 }
@@ -330,9 +330,9 @@ static void omit_people(struct arena *arena, struct rpc_wave_list *list, struct 
 static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
                          const struct rpc_wave_list *later)
 {
-    struct codec_list rows = later->rows;
+    union list_of_rpc_wave_person rows = later->rows;
     const size_t lacking_count =
-        unite(arena, &rows, kept->rows,
+        unite(arena, &rows.any, kept->rows.any,
               (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, slices_order});
     kept->rows = rows;
     kept->cut |= later->cut || rows.count < later->rows.count + lacking_count;
@@ -341,44 +341,47 @@ static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
 }
 
 /* The later lists, without "not delivered" for those whom the case has as held: it has deleted their copies. */
-static struct codec_list omit_deleted(struct arena *arena, struct codec_list kept,
-                                      struct codec_list later)
+static union list_of_rpc_wave_list omit_deleted(struct arena *arena,
+                                                union list_of_rpc_wave_list kept,
+                                                union list_of_rpc_wave_list later)
 {
     struct rpc_wave_list *lists = arena_alloc(arena, later.count, sizeof *lists);
-    struct codec_list held = {0};
+    union codec_texts held = {0};
     size_t count = 0;
     for (size_t i = 0; i < kept.count; i++) {
-        const struct rpc_wave_list *list = (const struct rpc_wave_list *)kept.items + i;
+        const struct rpc_wave_list *list = kept.items + i;
         if (slice_equal(list->list, slice_of("held"))) {
             held = name_people(arena, list->rows);
         }
     }
     for (size_t i = 0; i < later.count; i++) {
-        lists[count] = ((const struct rpc_wave_list *)later.items)[i];
+        lists[count] = later.items[i];
         if (slice_equal(lists[count].list, slice_of("stopped"))) {
             omit_people(arena, &lists[count], held);
         }
         count += lists[count].people > 0;
     }
-    return (struct codec_list){lists, count};
+    return (union list_of_rpc_wave_list){.items = lists, .count = count};
 }
 
-static void merge_list(struct arena *arena, struct rpc_wave_list *list, struct codec_list later)
+static void merge_list(struct arena *arena, struct rpc_wave_list *list,
+                       union list_of_rpc_wave_list later)
 {
     for (size_t i = 0; i < later.count; i++) {
-        const struct rpc_wave_list *other = (const struct rpc_wave_list *)later.items + i;
+        const struct rpc_wave_list *other = later.items + i;
         if (slice_equal(list->list, other->list)) {
             merge_people(arena, list, other);
         }
     }
 }
 
-static void merge_lists(struct arena *arena, struct codec_list *kept, struct codec_list later)
+static void merge_lists(struct arena *arena, union list_of_rpc_wave_list *kept,
+                        union list_of_rpc_wave_list later)
 {
     for (size_t i = 0; i < kept->count; i++) {
-        merge_list(arena, (struct rpc_wave_list *)kept->items + i, later);
+        merge_list(arena, kept->items + i, later);
     }
-    (void)unite(arena, kept, later,
+    (void)unite(arena, &kept->any, later.any,
                 (struct list_kind){sizeof(struct rpc_wave_list), WAVE_LISTS_MAX, slices_order});
 }
 
@@ -386,7 +389,7 @@ static void merge_lists(struct arena *arena, struct codec_list *kept, struct cod
 static void merge_messages(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
 {
     const size_t old_count = kept->messages.count;
-    const size_t lacking_count = unite(arena, &kept->messages, later->messages,
+    const size_t lacking_count = unite(arena, &kept->messages.any, later->messages.any,
                                        (struct list_kind){sizeof(struct rpc_wave_message),
                                                           WAVE_MESSAGES_MAX, wave_message_compare});
     struct rpc_wave_message *messages = kept->messages.items;
@@ -401,8 +404,8 @@ static void merge_messages(struct arena *arena, struct rpc_wave *kept, const str
 }
 
 /* A later decision about a message replaces an earlier one. */
-static void merge_marks(struct arena *arena, struct codec_list *kept, struct codec_list added,
-                        struct codec_list withdrawn)
+static void merge_marks(struct arena *arena, union codec_texts *kept, union codec_texts added,
+                        union codec_texts withdrawn)
 {
     struct slice *keys = kept->items;
     size_t count = 0;
@@ -412,7 +415,7 @@ static void merge_marks(struct arena *arena, struct codec_list *kept, struct cod
         }
     }
     kept->count = count;
-    (void)unite(arena, kept, added,
+    (void)unite(arena, &kept->any, added.any,
                 (struct list_kind){sizeof(struct slice), WAVE_MARKS_MAX, slices_order});
     wave_set_sort(kept);
 }
@@ -422,10 +425,10 @@ static void merge_watch(struct arena *arena, struct rpc_wave *kept, const struct
 {
     struct slice search = later->search;
     if (later->sequence != 0 && !slice_equal(kept->search, search)) {
-        (void)unite(arena, &kept->more_searches, (struct codec_list){&search, 1},
+        (void)unite(arena, &kept->more_searches.any, (struct codec_list){&search, 1},
                     (struct list_kind){sizeof search, WAVE_SEARCHES_MAX, slices_order});
     }
-    (void)unite(arena, &kept->sites, later->sites,
+    (void)unite(arena, &kept->sites.any, later->sites.any,
                 (struct list_kind){sizeof search, RPC_AFFECTED_LINKS_MAX, slices_order});
 }
 
@@ -435,12 +438,12 @@ void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rp
     merge_marks(arena, &kept->harmful, later->harmful, later->harmless);
     merge_marks(arena, &kept->harmless, later->harmless, later->harmful);
     merge_lists(arena, &kept->lists, omit_deleted(arena, kept->lists, later->lists));
-    (void)unite(arena, &kept->malware, later->malware,
+    (void)unite(arena, &kept->malware.any, later->malware.any,
                 (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, slices_order});
     (void)unite(
-        arena, &kept->guesses, later->guesses,
+        arena, &kept->guesses.any, later->guesses.any,
         (struct list_kind){sizeof(struct rpc_triage_guess), TRIAGE_GUESSES_MAX, slices_order});
-    (void)unite(arena, &kept->left, later->left,
+    (void)unite(arena, &kept->left.any, later->left.any,
                 (struct list_kind){sizeof(struct slice), WAVE_LEFT_MAX, slices_order});
     merge_watch(arena, kept, later);
     kept->has_left = kept->has_left && later->has_left && kept->left.count < WAVE_LEFT_MAX;

@@ -18,10 +18,11 @@
 #ifndef SERVER_WAVE_CASE_H
 #define SERVER_WAVE_CASE_H
 
+#include "base/units.h"
 #include "wave_reading.h"
 
 /* So long after the last message of a case's wave, mail can still belong to it. */
-#define WAVE_CASE_AGE_MS (30 * REPORT_DAY_MS)
+#define WAVE_CASE_AGE_MS (30 * DAY_MS)
 
 /* The newest case whose search finds the reported mail; 0 if there is none. On a worker thread. */
 uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported);
@@ -30,7 +31,7 @@ uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *r
 void wave_case_mark(struct report *report, struct wave_reading *reading);
 
 /* Set `key` of each struct rpc_wave_block, and untick those that the case `id`, if not 0, has left. Likewise. */
-void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks);
+void wave_case_mark_blocks(struct report *report, uint64_t id, union list_of_rpc_wave_block blocks);
 
 /* Set `is_of_case` of each member and nearby message that the case of `kept` calls phishing. Likewise. */
 void wave_case_mark_own(struct report *report, const struct rpc_wave *kept,
@@ -38,7 +39,7 @@ void wave_case_mark_own(struct report *report, const struct rpc_wave *kept,
 
 /* The sorted case_marks_key() of the messages that a containment is about: those of its ticked groups that were not
  * left. */
-struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
+union codec_texts wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
                                         const struct rpc_wave_query *query);
 
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have

@@ -8,6 +8,7 @@
 #include <openssl/sha.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/number.h"
 #include "catalogue/groups.h"
@@ -97,7 +98,7 @@ static void print_sites(const struct wave_member *member, size_t count_max, stru
 {
     const struct slice *links = member->targets.items;
     struct slice sites[RECORD_OBSERVABLES_MAX];
-    struct codec_list set = {.items = sites};
+    union codec_texts set = {.items = sites};
     for (; set.count < member->targets.count && set.count < RECORD_OBSERVABLES_MAX; set.count++) {
         const struct slice host = record_url_host(links[set.count]);
         sites[set.count] = host.size > 0 ? public_suffix_site(host) : links[set.count];
@@ -170,7 +171,7 @@ static int compare_groups(const void *left, const void *right)
         {other->held_count, one->held_count},
         {other->count, one->count},
     };
-    for (size_t i = 0; i < sizeof ranks / sizeof ranks[0]; i++) {
+    for (size_t i = 0; i < COUNT(ranks); i++) {
         if (ranks[i][0] != ranks[i][1]) {
             return ranks[i][0] < ranks[i][1] ? -1 : 1;
         }
@@ -215,7 +216,7 @@ static void join_last_groups(struct table *table)
 static void add_phrase(struct rpc_wave_group *row, struct coded phrase)
 {
     if (phrase.code.size > 0 && row->differences.count < WAVE_DIFFERENCES_MAX) {
-        ((struct coded *)row->differences.items)[row->differences.count++] = phrase;
+        row->differences.items[row->differences.count++] = phrase;
     }
 }
 
@@ -299,7 +300,7 @@ static void say_differences(const struct table *table, const struct group *group
     say_of_content(table, entry, row);
 }
 
-static void add_example(struct codec_list *examples, size_t count_max, struct slice text)
+static void add_example(union codec_texts *examples, size_t count_max, struct slice text)
 {
     struct slice *items = examples->items;
     for (size_t i = 0; i < examples->count; i++) {
@@ -315,14 +316,13 @@ static void add_example(struct codec_list *examples, size_t count_max, struct sl
 static void add_labels(struct rpc_wave_group *row, const struct wave_member *member)
 {
     const struct record_result *holds = member->holds.items;
-    const struct slice *findings = member->findings.items;
     for (size_t i = 0; i < member->holds.count; i++) {
         if (holds[i].quarantine.size > 0) {
             add_example(&row->quarantines, WAVE_LABELS_MAX, holds[i].quarantine);
         }
     }
     for (size_t i = 0; i < member->findings.count; i++) {
-        add_example(&row->findings, WAVE_LABELS_MAX, findings[i]);
+        add_example(&row->findings, WAVE_LABELS_MAX, member->findings.items[i]);
     }
 }
 
@@ -377,8 +377,7 @@ static struct rpc_wave_group make_row(const struct table *table, const struct gr
     }
     say_differences(table, group, &row);
     if (row.senders.count == 1) {
-        row.history = tell_history(table, *(const struct slice *)row.senders.items,
-                                   first->member->message.at_ms);
+        row.history = tell_history(table, *row.senders.items, first->member->message.at_ms);
     }
     return row;
 }
@@ -519,7 +518,7 @@ static struct coded find_objection(const struct table *table, struct survey surv
         {survey.is_cut || past != FAMILIARITY_NEW, CODED_GROUP_PAST_UNKNOWN()},
         {survey.has_copy_outside, CODED_GROUP_BEYOND_SEARCH()},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].applies) {
             return coded_make(&table->report->arena, rows[i].phrase);
         }
@@ -551,9 +550,9 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
     return entry;
 }
 
-struct codec_list wave_groups_make(struct report *report, struct wave_reading *reading,
-                                   const struct rpc_triage_member *reported,
-                                   struct wave_model *model)
+union list_of_rpc_wave_group wave_groups_make(struct report *report, struct wave_reading *reading,
+                                              const struct rpc_triage_member *reported,
+                                              struct wave_model *model)
 {
     const size_t count = reading->member_count + reading->nearby_count;
     struct table table = {.report = report,
@@ -584,5 +583,5 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
     for (size_t i = 0; i < table.group_count; i++) {
         rows[i] = make_row(&table, &table.groups[i]);
     }
-    return (struct codec_list){rows, table.group_count};
+    return (union list_of_rpc_wave_group){.items = rows, .count = table.group_count};
 }

@@ -37,8 +37,8 @@
 /* Set `group` and `is_ticked` of each member and nearby message; the wave must have a member. `reported` is not
  * read for a search. Of `model`, this chooses the member and studies it. Returns a list of
  * struct rpc_wave_group without exits, in the report's arena. */
-struct codec_list wave_groups_make(struct report *report, struct wave_reading *reading,
-                                   const struct rpc_triage_member *reported,
-                                   struct wave_model *model);
+union list_of_rpc_wave_group wave_groups_make(struct report *report, struct wave_reading *reading,
+                                              const struct rpc_triage_member *reported,
+                                              struct wave_model *model);
 
 #endif

@@ -246,7 +246,7 @@ static void count_entry(struct rpc_group_mailboxes *group, struct slice id,
 
 struct rpc_plan_mailboxes wave_mailboxes_offer(struct report *report,
                                                const struct wave_reading *reading,
-                                               struct codec_list groups)
+                                               union list_of_rpc_wave_group groups)
 {
     const struct rpc_wave_group *rows = groups.items;
     struct lister lister = {.report = report, .reading = reading};

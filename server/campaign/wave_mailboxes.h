@@ -11,7 +11,7 @@
 #ifndef SERVER_WAVE_MAILBOXES_H
 #define SERVER_WAVE_MAILBOXES_H
 
-#include "protocol/mailbox_removal.h"
+#include "protocol/schema/removal.h"
 #include "store/move_commands.h"
 #include "wave_reading.h"
 
@@ -25,7 +25,7 @@ struct wave_removal {
 /* For a plan. `groups` has struct rpc_wave_group. Each group is judged as if it were chosen beside the ticked one. */
 struct rpc_plan_mailboxes wave_mailboxes_offer(struct report *report,
                                                const struct wave_reading *reading,
-                                               struct codec_list groups);
+                                               union list_of_rpc_wave_group groups);
 
 /* The copies of the groups that the query names, without the messages that it has left. */
 void wave_mailboxes_choose(struct report *report, const struct wave_reading *reading,

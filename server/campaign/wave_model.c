@@ -7,8 +7,10 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "reports/public_suffix.h"
@@ -42,7 +44,6 @@ static bool is_outside_from(const struct wave_member *member, struct slice domai
 
 /* ---- What is new ---- */
 
-#define DAY_MS UINT64_C(86400000)
 /* A campaign that begins on Friday is still new on Monday. */
 #define RECENT_MS (3 * DAY_MS)
 /* A partner who writes once a month has written within this time. */
@@ -146,8 +147,8 @@ static void study_reply_to(struct study *study)
 
 static struct slice first_recipient(const struct wave_member *member)
 {
-    const struct codec_list recipients = member->message.recipients;
-    return recipients.count > 0 ? *(const struct slice *)recipients.items : (struct slice){0};
+    const union codec_texts recipients = member->message.recipients;
+    return recipients.count > 0 ? *recipients.items : (struct slice){0};
 }
 
 struct link_use {
@@ -171,7 +172,7 @@ static bool may_have_same_sender(const struct study *study, const struct wave_me
            (slice_equal(domain, record_address_domain(own)) && is_outside_from(member, domain));
 }
 
-static struct codec_list list_shared_links(const struct study *study)
+static union codec_texts list_shared_links(const struct study *study)
 {
     const struct wave_reading *reading = study->reading;
     struct buffer all = {0};
@@ -179,14 +180,14 @@ static struct codec_list list_shared_links(const struct study *study)
         const struct wave_member *member = &reading->members[i];
         const bool counts = may_have_same_sender(study, member);
         for (size_t k = 0; counts && k < member->targets.count; k++) {
-            const struct link_use use = {((const struct slice *)member->targets.items)[k], member};
+            const struct link_use use = {member->targets.items[k], member};
             buffer_append(&all, &use, sizeof use);
         }
     }
     struct link_use *uses = (void *)all.data;
     const size_t count = all.size / sizeof *uses;
     struct slice *links = arena_alloc(&study->report->arena, count, sizeof *links);
-    struct codec_list shared = {.items = links};
+    union codec_texts shared = {.items = links};
     if (count > 0) {
         qsort(uses, count, sizeof *uses, compare_uses);
     }
@@ -229,8 +230,7 @@ static struct slice find_stem(const struct study *study, struct slice link)
         const bool is_copy = slice_equal(other->whole_subject, own->whole_subject) &&
                              !slice_equal(first_recipient(other), first_recipient(own));
         for (size_t k = 0; is_copy && k < other->targets.count; k++) {
-            const size_t shared =
-                measure_shared(link, ((const struct slice *)other->targets.items)[k]);
+            const size_t shared = measure_shared(link, other->targets.items[k]);
             size = shared > size ? shared : size;
         }
     }
@@ -261,14 +261,14 @@ static bool study_host(struct study *study, struct slice link)
 static void study_links(struct study *study)
 {
     struct wave_model *model = study->model;
-    const struct codec_list links = model->member->targets;
+    const union codec_texts links = model->member->targets;
     struct slice *fixed = arena_alloc(&study->report->arena, links.count, sizeof *fixed);
     struct slice *stems = arena_alloc(&study->report->arena, links.count, sizeof *stems);
     model->fixed_links.items = fixed;
     model->stems.items = stems;
     model->shared_links = list_shared_links(study);
     for (size_t i = 0; i < links.count; i++) {
-        const struct slice link = ((const struct slice *)links.items)[i];
+        const struct slice link = links.items[i];
         if (!affected_is_banner(link)) {
             study_content(study, (struct search_choice){RECORD_KEY_URL, link},
                           wave_past_is_link_named(model->observables, link));
@@ -284,10 +284,10 @@ static void study_links(struct study *study)
     wave_set_sort(&model->stems);
 }
 
-void wave_model_take_guesses(struct wave_model *model, struct codec_list guesses)
+void wave_model_take_guesses(struct wave_model *model, union list_of_rpc_triage_guess guesses)
 {
     for (size_t i = 0; i < guesses.count; i++) {
-        const struct slice code = ((const struct rpc_triage_guess *)guesses.items)[i].code;
+        const struct slice code = guesses.items[i].code;
         model->is_partly_logged |= slice_is(code, "unlogged") || slice_is(code, "cut");
         model->is_unconfirmed |= slice_is(code, TRIAGE_GUESS_UNCONFIRMED);
     }
@@ -313,8 +313,7 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
     for (size_t i = 0; i < member->files.count; i++) {
         char buffer[RECORD_KEY_SIZE_MAX + 1];
         struct slice digest;
-        if (record_key_normalise(RECORD_KEY_SHA256, ((const struct slice *)member->files.items)[i],
-                                 buffer, &digest)) {
+        if (record_key_normalise(RECORD_KEY_SHA256, member->files.items[i], buffer, &digest)) {
             study_content(&study, (struct search_choice){RECORD_KEY_SHA256, digest},
                           wave_past_is_named(model->observables, "sha256", digest));
         }
@@ -323,22 +322,21 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
 
 /* ---- Comparing ---- */
 
-static bool are_sets_equal(struct codec_list one, struct codec_list other)
+static bool are_sets_equal(union codec_texts one, union codec_texts other)
 {
     bool is_equal = one.count == other.count;
     for (size_t i = 0; i < one.count && is_equal; i++) {
-        is_equal = slice_equal(((const struct slice *)one.items)[i],
-                               ((const struct slice *)other.items)[i]);
+        is_equal = slice_equal(one.items[i], other.items[i]);
     }
     return is_equal;
 }
 
 /* The longest of the stems that the link begins with; empty if there is none. */
-static struct slice match_stem(struct codec_list stems, struct slice link)
+static struct slice match_stem(union codec_texts stems, struct slice link)
 {
     struct slice found = slice_of("");
     for (size_t i = 0; i < stems.count; i++) {
-        const struct slice stem = ((const struct slice *)stems.items)[i];
+        const struct slice stem = stems.items[i];
         if (stem.size > found.size && stem.size < link.size &&
             memcmp(stem.data, link.data, stem.size) == 0) {
             found = stem;
@@ -347,15 +345,15 @@ static struct slice match_stem(struct codec_list stems, struct slice link)
     return found;
 }
 
-static bool has_same_links(const struct wave_model *model, struct codec_list links)
+static bool has_same_links(const struct wave_model *model, union codec_texts links)
 {
     struct slice stems[RECORD_OBSERVABLES_MAX];
-    struct codec_list varying = {.items = stems};
+    union codec_texts varying = {.items = stems};
     if (links.count != model->member->targets.count || links.count > RECORD_OBSERVABLES_MAX) {
         return false;
     }
     for (size_t i = 0; i < links.count; i++) {
-        const struct slice link = ((const struct slice *)links.items)[i];
+        const struct slice link = links.items[i];
         if (wave_set_has(model->fixed_links, link)) {
             continue;
         }
@@ -403,7 +401,7 @@ unsigned wave_model_compare(struct report *report, const struct wave_model *mode
         {WAVE_OTHER_FILES, are_sets_equal(member->files, own->files)},
     };
     unsigned differences = 0;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (!rows[i].is_same && member != own) {
             differences |= rows[i].difference;
         }

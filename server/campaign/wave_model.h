@@ -34,7 +34,7 @@ struct wave_model {
     /* The plan is for the mail of a case (wave_case_mark_own()). `is_of_search` is set, too. */
     bool is_of_case;
     /* Of struct observable: what tells the wave. It is new if no mail had it before `since_ms`. */
-    struct codec_list observables;
+    union list_of_observable observables;
     uint64_t since_ms;
     /* wave_model_take_guesses() sets these two. The mail may have links or files that its log lacks. */
     bool is_partly_logged;
@@ -56,15 +56,15 @@ struct wave_model {
 
     /* Private. */
     bool has_telling_content;
-    struct codec_list fixed_links;
+    union codec_texts fixed_links;
     /* The fronts of its other links. Both are sets. */
-    struct codec_list stems;
+    union codec_texts stems;
     /* A set: the links of all messages that more than one recipient got. */
-    struct codec_list shared_links;
+    union codec_texts shared_links;
 };
 
 /* `guesses` is a list of struct rpc_triage_guess. */
-void wave_model_take_guesses(struct wave_model *model, struct codec_list guesses);
+void wave_model_take_guesses(struct wave_model *model, union list_of_rpc_triage_guess guesses);
 
 /* Fill in the rest. A failure is the report's. */
 void wave_model_study(struct report *report, const struct wave_reading *reading,

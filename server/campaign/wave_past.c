@@ -13,20 +13,21 @@
 #define COUNT_READING_MS 300
 #define STOPPED_READ_MAX 500
 
-static void take_from_term(const struct search_term *term, struct codec_list *out)
+static void take_from_term(const struct search_term *term, union list_of_record_observable *out)
 {
     for (size_t i = 0; !term->excludes && i < term->count; i++) {
         const char *type = observable_type_of_choice(term->choices[i]);
         if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
-            ((struct record_observable *)out->items)[out->count++] =
+            out->items[out->count++] =
                 (struct record_observable){.type = slice_of(type), .value = term->choices[i].text};
         }
     }
 }
 
-struct codec_list wave_past_list_named(struct arena *arena, const struct search_terms *terms)
+union list_of_record_observable wave_past_list_named(struct arena *arena,
+                                                     const struct search_terms *terms)
 {
-    struct codec_list taken = {
+    union list_of_record_observable taken = {
         .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
     for (size_t i = 0; i < terms->count; i++) {
         take_from_term(&terms->items[i], &taken);
@@ -34,7 +35,7 @@ struct codec_list wave_past_list_named(struct arena *arena, const struct search_
     return taken;
 }
 
-bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value)
+bool wave_past_is_named(union list_of_observable observables, const char *type, struct slice value)
 {
     const struct observable *all = observables.items;
     const struct observable_row *row = observable_row_find(slice_of(type));
@@ -53,7 +54,7 @@ bool wave_past_is_named(struct codec_list observables, const char *type, struct 
     return false;
 }
 
-bool wave_past_is_link_named(struct codec_list observables, struct slice link)
+bool wave_past_is_link_named(union list_of_observable observables, struct slice link)
 {
     return wave_past_is_named(observables, "url", link) ||
            wave_past_is_named(observables, "domain", record_url_host(link));
@@ -82,14 +83,14 @@ static struct status stop_at_passed(void *context, const struct message_story *s
 {
     struct stopping *stopping = context;
     struct arena arena = {0};
-    struct codec_list results = {0};
+    union list_of_record_result results = {0};
     record_results(&story->whole, &arena, &results);
     stopping->finder.is_full |= record_form_of(&story->whole)->kind != RECORD_MESSAGE;
     for (size_t i = 0; i < results.count; i++) {
-        const struct slice word = ((const struct record_result *)results.items)[i].disposition;
+        const struct slice word = results.items[i].disposition;
         stopping->has_mail = true;
-        stopping->finder.is_full |=
-            !slice_equal(word, slice_of("quarantined")) && !slice_equal(word, slice_of("dropped"));
+        stopping->finder.is_full |= !slice_equal(word, slice_of(MESSAGE_DISPOSITION_QUARANTINED)) &&
+                                    !slice_equal(word, slice_of(MESSAGE_DISPOSITION_DROPPED));
     }
     arena_release(&arena);
     return OK;

@@ -10,13 +10,14 @@
 #include "reports/affected_links.h"
 
 /* Of struct record_observable: the addresses, hosts, links and files that a search asks for. */
-struct codec_list wave_past_list_named(struct arena *arena, const struct search_terms *terms);
+union list_of_record_observable wave_past_list_named(struct arena *arena,
+                                                     const struct search_terms *terms);
 
 /* Whether a list of struct observable has the value with this type. A domain includes those below it. */
-bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value);
+bool wave_past_is_named(union list_of_observable observables, const char *type, struct slice value);
 
 /* Whether such a list has the link, or a domain of its host. */
-bool wave_past_is_link_named(struct codec_list observables, struct slice link);
+bool wave_past_is_link_named(union list_of_observable observables, struct slice link);
 
 /* Whether mail had it in the remembered time before `before_ms`. What is no key, as an empty sender, is known. */
 enum familiarity wave_past_probe(struct report *report, struct search_choice choice,

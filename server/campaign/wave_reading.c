@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/requests.h"
 #include "catalogue/search_text.h"
 #include "merge/message_inherit.h"
@@ -31,7 +32,7 @@
 /* For all nearby mail. */
 #define NEARBY_MS 2000
 
-#define RELEASE_AGE_MS (30 * REPORT_DAY_MS)
+#define RELEASE_AGE_MS (30 * DAY_MS)
 
 struct walk {
     struct report *report;
@@ -47,7 +48,7 @@ struct walk {
     size_t member_max;
     /* While nearby mail is read: the wave, whose messages are skipped. */
     const struct wave_reading *wave;
-    struct codec_list malware;
+    union codec_texts malware;
     bool is_complete;
     struct alert_marks alerts;
 };
@@ -57,18 +58,18 @@ static struct slice keep(struct walk *walk, struct slice text, size_t size_max)
     return arena_copy(&walk->report->arena, slice_cut(text, size_max));
 }
 
-static struct codec_list keep_addresses(struct walk *walk, struct codec_list texts,
+static union codec_texts keep_addresses(struct walk *walk, union codec_texts texts,
                                         size_t count_max)
 {
     const size_t count = texts.count < count_max ? texts.count : count_max;
     struct slice *copies = arena_alloc(&walk->report->arena, count, sizeof *copies);
     for (size_t i = 0; i < count; i++) {
-        copies[i] = keep(walk, ((const struct slice *)texts.items)[i], WAVE_TEXT_SIZE_MAX);
+        copies[i] = keep(walk, texts.items[i], WAVE_TEXT_SIZE_MAX);
     }
-    return (struct codec_list){copies, count};
+    return (union codec_texts){.items = copies, .count = count};
 }
 
-void wave_set_sort(struct codec_list *texts)
+void wave_set_sort(union codec_texts *texts)
 {
     struct slice *items = texts->items;
     size_t count = 1;
@@ -84,7 +85,7 @@ void wave_set_sort(struct codec_list *texts)
     texts->count = count;
 }
 
-bool wave_set_has(struct codec_list set, struct slice text)
+bool wave_set_has(union codec_texts set, struct slice text)
 {
     return set.count > 0 && bsearch(&text, set.items, set.count, sizeof text, slices_order) != NULL;
 }
@@ -183,7 +184,7 @@ static struct codec_list values_of(struct walk *walk, const struct message_recor
     return (struct codec_list){values, count};
 }
 
-static struct codec_list targets_of(struct walk *walk, struct codec_list links)
+static union codec_texts targets_of(struct walk *walk, struct codec_list links)
 {
     struct slice *targets = arena_alloc(&walk->report->arena, links.count, sizeof *targets);
     for (size_t i = 0; i < links.count; i++) {
@@ -192,7 +193,7 @@ static struct codec_list targets_of(struct walk *walk, struct codec_list links)
         const struct slice target = affected_link_target(link, buffer);
         targets[i] = slice_equal(target, link) ? link : keep(walk, target, RECORD_KEY_SIZE_MAX);
     }
-    struct codec_list set = {targets, links.count};
+    union codec_texts set = {.items = targets, .count = links.count};
     wave_set_sort(&set);
     return set;
 }
@@ -200,7 +201,6 @@ static struct codec_list targets_of(struct walk *walk, struct codec_list links)
 static void read_files(struct walk *walk, const struct message_record *record,
                        struct wave_member *out)
 {
-    const struct message_attachment *attachments = record->attachments.items;
     const struct codec_list digests = values_of(walk, record, "sha256");
     struct slice *files =
         arena_alloc(&walk->report->arena, digests.count + record->attachments.count, sizeof *files);
@@ -211,7 +211,7 @@ static void read_files(struct walk *walk, const struct message_record *record,
         files[out->files.count++] = ((const struct slice *)digests.items)[i];
     }
     for (size_t i = 0; i < record->attachments.count; i++) {
-        const struct message_attachment *one = &attachments[i];
+        const struct message_attachment *one = &record->attachments.items[i];
         files[out->files.count++] =
             keep(walk, one->sha256.size > 0 ? one->sha256 : one->name, WAVE_TEXT_SIZE_MAX);
         if (i < WAVE_EXAMPLES_MAX) {
@@ -242,15 +242,14 @@ static void add_hold(struct walk *walk, struct buffer *holds, struct delivery_ho
         buffer_append(holds, &one, sizeof one);
         all = (struct record_result *)(void *)holds->data;
     }
-    struct codec_list *names = &all[at].recipients;
+    union codec_texts *names = &all[at].recipients;
     if (delivery->outcome.recipient.size > 0 && names->count < room) {
-        ((struct slice *)names->items)[names->count++] =
-            keep(walk, delivery->outcome.recipient, WAVE_TEXT_SIZE_MAX);
+        names->items[names->count++] = keep(walk, delivery->outcome.recipient, WAVE_TEXT_SIZE_MAX);
     }
 }
 
-static struct codec_list holds_of(struct walk *walk, union delivery_list deliveries,
-                                  bool *is_delivered)
+static union list_of_record_result holds_of(struct walk *walk, union delivery_list deliveries,
+                                            bool *is_delivered)
 {
     struct buffer holds = {0};
     for (size_t i = 0; i < deliveries.count; i++) {
@@ -262,7 +261,7 @@ static struct codec_list holds_of(struct walk *walk, union delivery_list deliver
                      number_min(deliveries.count, MESSAGE_RECIPIENTS_MAX));
         }
     }
-    struct codec_list kept = {.count = holds.size / sizeof(struct record_result)};
+    union list_of_record_result kept = {.count = holds.size / sizeof(struct record_result)};
     if (kept.count > 0) {
         kept.items = arena_alloc(&walk->report->arena, kept.count, sizeof(struct record_result));
         memcpy(kept.items, holds.data, holds.size);
@@ -271,7 +270,7 @@ static struct codec_list holds_of(struct walk *walk, union delivery_list deliver
     return kept;
 }
 
-static uint64_t count_quarantines(struct codec_list holds)
+static uint64_t count_quarantines(union list_of_record_result holds)
 {
     const struct record_result *all = holds.items;
     uint64_t count = 0;
@@ -305,7 +304,7 @@ static struct wave_member read_member(struct walk *walk, const struct message_re
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
     const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
     bool is_delivered = false;
-    const struct codec_list holds = holds_of(walk, deliveries, &is_delivered);
+    const union list_of_record_result holds = holds_of(walk, deliveries, &is_delivered);
     struct wave_member member = {
         .message = {.appliance = serial,
                     .serial = serial,
@@ -314,7 +313,7 @@ static struct wave_member read_member(struct walk *walk, const struct message_re
                     .sender = keep(walk, record->sender, WAVE_TEXT_SIZE_MAX),
                     .from = keep(walk, record->from, WAVE_TEXT_SIZE_MAX),
                     .subject = slice_cut(subject, WAVE_TEXT_SIZE_MAX),
-                    .recipients = keep_addresses(walk, record->recipients.any, WAVE_RECIPIENTS_MAX),
+                    .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
                     .recipient_count = record->recipient_count,
                     .disposition = keep(walk, message_shown_result(record), RECORD_WORD_SIZE_MAX),
                     .quarantine_count = count_quarantines(holds)},
@@ -526,7 +525,7 @@ static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affect
     }
     return (struct rpc_wave_list){.list = list->list,
                                   .people = list->people,
-                                  .rows = {people, count},
+                                  .rows = {.items = people, .count = count},
                                   .cut = list->next.size > 0 || count < list->rows.count};
 }
 
@@ -538,9 +537,7 @@ static const struct rpc_affected_list *read_on(struct walk *walk,
         return list;
     }
     const struct rpc_affected whole = find_people(walk, list->list);
-    return index < whole.lists.count && !whole.limited
-               ? (struct rpc_affected_list *)whole.lists.items + index
-               : list;
+    return index < whole.lists.count && !whole.limited ? whole.lists.items + index : list;
 }
 
 static void list_people(struct walk *walk, struct rpc_wave *wave)
@@ -550,7 +547,7 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
     _Static_assert(AFFECTED_LIST_COUNT <= WAVE_LISTS_MAX, "a wave has every list");
     wave->lists.items = lists;
     for (size_t i = 0; i < first.lists.count; i++) {
-        const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
+        const struct rpc_affected_list *list = first.lists.items + i;
         if (list->people > 0 && i != AFFECTED_FAMILIAR) {
             const bool is_web = affected_list_is_web((enum affected_list)i);
             lists[wave->lists.count++] = keep_list(walk, read_on(walk, list, i), is_web);
@@ -560,7 +557,7 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
 }
 
 void wave_read(struct report *report, const struct search_plan *plan,
-               const struct codec_list *telling, struct wave_reading *out)
+               const union list_of_observable *telling, struct wave_reading *out)
 {
     struct walk walk = {.report = report,
                         .plan = plan,
@@ -568,8 +565,7 @@ void wave_read(struct report *report, const struct search_plan *plan,
                         .is_told = telling != NULL,
                         .is_complete = true};
     for (size_t i = 0; telling != NULL && i < telling->count; i++) {
-        wave_add_telling(report, (const struct observable *)telling->items + i,
-                         plan->period.from_ms, &walk.told);
+        wave_add_telling(report, telling->items + i, plan->period.from_ms, &walk.told);
     }
     *out = (struct wave_reading){.wave.at_ms = clock_now_ms()};
     walk.finder = (struct message_finder){
@@ -608,14 +604,14 @@ static void walk_nearby(struct walk *walk, struct slice text, struct period peri
     }
 }
 
-void wave_read_nearby(struct report *report, struct codec_list searches, struct period period,
+void wave_read_nearby(struct report *report, union codec_texts searches, struct period period,
                       struct wave_reading *reading)
 {
     struct walk walk = {.report = report, .wave = reading, .is_complete = true};
     struct wave_reading nearby = {0};
     const uint64_t end_at_ms = clock_monotonic_ms() + NEARBY_MS;
     for (size_t i = 0; i < searches.count && report_goes_on(report); i++) {
-        walk_nearby(&walk, ((const struct slice *)searches.items)[i], period, end_at_ms);
+        walk_nearby(&walk, searches.items[i], period, end_at_ms);
     }
     list_members(&walk, &nearby);
     buffer_release(&walk.members);
@@ -656,7 +652,7 @@ bool wave_read_released(struct report *report, const struct wave_member *like,
                         .finder = {.end_at_ms = end_of_step(report->end_at_ms),
                                    .context = &walk,
                                    .visit = visit_released}};
-    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
+    for (size_t i = 0; i < COUNT(choices); i++) {
         if (triage_plan_can_search(choices[i])) {
             triage_plan_require(report, &plan, &choices[i], 1);
         }
@@ -682,7 +678,7 @@ static bool shorten(struct rpc_wave *wave)
             count = longest->rows.count;
         }
     }
-    struct codec_list *rows = longest != NULL ? &longest->rows : &wave->messages;
+    struct codec_list *rows = longest != NULL ? &longest->rows.any : &wave->messages.any;
     rows->count -= rows->count / 4;
     if (longest != NULL) {
         longest->cut = true;
@@ -694,7 +690,7 @@ struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer 
 {
     /* The further searches are stored in a list, whose texts have a lower limit than the first. */
     for (size_t i = 0; i < wave->more_searches.count; i++) {
-        if (((const struct slice *)wave->more_searches.items)[i].size > CODEC_TEXTS_SIZE_MAX) {
+        if (wave->more_searches.items[i].size > CODEC_TEXTS_SIZE_MAX) {
             return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE_IN_CASE(CODEC_TEXTS_SIZE_MAX));
         }
     }

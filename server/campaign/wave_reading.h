@@ -33,18 +33,18 @@ struct wave_member {
     /* Texts. */
     struct codec_list links;
     /* Sets (wave_set_sort()): its links without wrappers, and the SHA-256 or else the name of each file. */
-    struct codec_list targets;
-    struct codec_list files;
+    union codec_texts targets;
+    union codec_texts files;
     /* Texts: the first WAVE_EXAMPLES_MAX. */
-    struct codec_list file_names;
+    union codec_texts file_names;
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
-    struct codec_list holds;
+    union list_of_record_result holds;
     bool is_outgoing;
     /* To at least one recipient. */
     bool is_delivered;
     /* See message_was_released_by_person() and record_findings(). */
     bool is_released;
-    struct codec_list findings;
+    union codec_texts findings;
     /* The message has the class "threat", by a gateway's verdict or an analyst's. */
     bool is_threat;
     /* Set by wave_case_mark_own(). */
@@ -84,7 +84,7 @@ struct wave_reading {
  * With `telling`, a list of struct observable, the people are those of a triage, and only its links and hosts
  * count as clicks. With NULL, they are those of the search. */
 void wave_read(struct report *report, const struct search_plan *plan,
-               const struct codec_list *telling, struct wave_reading *out);
+               const union list_of_observable *telling, struct wave_reading *out);
 
 struct affected_wave;
 
@@ -93,7 +93,7 @@ void wave_add_telling(struct report *report, const struct observable *observable
                       struct affected_wave *told);
 
 /* Add the mail that `searches`, which are texts, find in the period and outside the wave. */
-void wave_read_nearby(struct report *report, struct codec_list searches, struct period period,
+void wave_read_nearby(struct report *report, union codec_texts searches, struct period period,
                       struct wave_reading *reading);
 
 /* Read the released mail that has the sender's domain and the subject's words of `like`, from a month before it.
@@ -112,8 +112,8 @@ const struct wave_member *wave_member_find(const struct wave_reading *reading,
 int wave_message_compare(const void *left, const void *right);
 
 /* A set is a sorted list of texts, each once. */
-void wave_set_sort(struct codec_list *texts);
-bool wave_set_has(struct codec_list set, struct slice text);
+void wave_set_sort(union codec_texts *texts);
+bool wave_set_has(union codec_texts set, struct slice text);
 
 /* Whether a record that the search has found matches only through a carried link (protocol/link.h).
  * The target of a wrapper counts as the record's own link. */

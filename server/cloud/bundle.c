@@ -296,10 +296,8 @@ static void read_error(struct bundle *bundle, struct bundle_entity *entity, cons
     if (!failed(bundle->first_error)) {
         bundle->first_error = reason;
     }
-    entity->put_off = texts_have(passing_errors, sizeof passing_errors / sizeof passing_errors[0],
-                                 slice_of(type));
-    bool known =
-        texts_have(final_errors, sizeof final_errors / sizeof final_errors[0], slice_of(type));
+    entity->put_off = texts_have(passing_errors, COUNT(passing_errors), slice_of(type));
+    bool known = texts_have(final_errors, COUNT(final_errors), slice_of(type));
     if (!entity->put_off && (known || entity->left_out + 1 >= BUNDLE_LEFT_OUT_MAX)) {
         settle_rejected(bundle, entity, reason);
     }
@@ -465,13 +463,14 @@ enum bundle_progress bundle_on_refused(struct bundle *bundle, struct status reas
 
 /* ---- The end ---- */
 
-void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct codec_list *out)
+void bundle_rejects(const struct bundle *bundle, struct arena *arena,
+                    union list_of_export_reject *out)
 {
     assert(bundle->entities != NULL);
     struct export_reject *items =
         arena_alloc(arena, bundle->entity_count, sizeof(struct export_reject));
 
-    *out = (struct codec_list){.items = items};
+    *out = (union list_of_export_reject){.items = items};
     for (size_t i = 0; i < bundle->entity_count; i++) {
         const struct bundle_entity *entity = &bundle->entities[i];
         if (entity->rejected) {

@@ -114,7 +114,8 @@ enum bundle_progress bundle_on_taken(struct bundle *bundle, struct slice body);
 enum bundle_progress bundle_on_refused(struct bundle *bundle, struct status reason);
 
 /* The rejected ones, ascending; the list is from `arena`. */
-void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct codec_list *out);
+void bundle_rejects(const struct bundle *bundle, struct arena *arena,
+                    union list_of_export_reject *out);
 
 void bundle_release(struct bundle *bundle);
 

@@ -157,11 +157,12 @@ static bool is_withheld(const struct case_work *work, const struct observable *o
 }
 
 /* The observables of the case that must not be written. */
-static void list_withheld(const struct case_work *work, struct arena *arena, struct codec_list *out)
+static void list_withheld(const struct case_work *work, struct arena *arena,
+                          union list_of_observable *out)
 {
     const struct case_observable *all = work->view.observables.items;
     struct observable *items = arena_alloc(arena, work->view.observables.count, sizeof *items);
-    *out = (struct codec_list){.items = items};
+    *out = (union list_of_observable){.items = items};
     for (size_t i = 0; i < work->view.observables.count; i++) {
         if (is_withheld(work, &all[i].observable)) {
             items[out->count++] = all[i].observable;

@@ -67,7 +67,8 @@ static bool read_item(const json_t *item, const char *key, size_t size_max, stru
     return out->size <= size_max && json_object_get(item, key) != NULL;
 }
 
-static bool read_observables(const json_t *array, struct arena *arena, struct codec_list *out)
+static bool read_observables(const json_t *array, struct arena *arena,
+                             union list_of_observable *out)
 {
     size_t count = json_array_size(array);
     if (count > STORE_CASE_OBSERVABLES_MAX) {
@@ -80,11 +81,11 @@ static bool read_observables(const json_t *array, struct arena *arena, struct co
         good = read_item(item, "type", STORE_NAME_SIZE_MAX, arena, &items[i].type) &&
                read_item(item, "value", STORE_OBSERVABLE_SIZE_MAX, arena, &items[i].value);
     }
-    *out = (struct codec_list){.items = items, .count = count};
+    *out = (union list_of_observable){.items = items, .count = count};
     return good;
 }
 
-static bool read_texts(const json_t *array, struct arena *arena, struct codec_list *out)
+static bool read_texts(const json_t *array, struct arena *arena, union list_of_case_text *out)
 {
     size_t count = json_array_size(array);
     if (count > STORE_CASE_NOTES_MAX) {
@@ -100,20 +101,19 @@ static bool read_texts(const json_t *array, struct arena *arena, struct codec_li
         /* An empty one is no note here, and would be removed there as a difference. */
         kept += good && items[kept].text.size > 0;
     }
-    *out = (struct codec_list){.items = items, .count = kept};
+    *out = (union list_of_case_text){.items = items, .count = kept};
     return good;
 }
 
 static size_t size_of(const struct case_content *content)
 {
     const struct observable *observables = content->observables.items;
-    const struct case_text *texts = content->texts.items;
     size_t size = content->title.size + content->description.size;
     for (size_t i = 0; i < content->observables.count; i++) {
         size += observables[i].type.size + observables[i].value.size;
     }
     for (size_t i = 0; i < content->texts.count; i++) {
-        size += texts[i].text.size;
+        size += content->texts.items[i].text.size;
     }
     return size;
 }

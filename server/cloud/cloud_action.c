@@ -196,7 +196,7 @@ static bool settle_own(struct cloud *cloud)
 static void settle_inherited(struct cloud *cloud)
 {
     struct arena arena = {0};
-    struct codec_list all;
+    union list_of_action_view all;
     uint64_t found = 0;
 
     if (failed(store_actions(cloud->context.store, &arena, cloud->pivot.inherited + 1,
@@ -234,12 +234,12 @@ void cloud_on_actions_timer(struct cloud *cloud)
 void cloud_inherit_actions(struct cloud *cloud)
 {
     struct arena arena = {0};
-    struct codec_list newest;
+    union list_of_action_view newest;
     struct status status = store_actions(cloud->context.store, &arena, 0, 1, &newest);
 
     /* A store that cannot be read suspends the node; the next leader looks again. */
     bool any = !failed(status) && newest.count > 0;
-    cloud->pivot.inherited = any ? ((const struct action_view *)newest.items)->number : 0;
+    cloud->pivot.inherited = any ? newest.items->number : 0;
     arena_release(&arena);
     run(cloud);
 }

@@ -21,6 +21,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
@@ -42,7 +43,7 @@ static const struct {
 
 static size_t plan_size(uint64_t state)
 {
-    return state < sizeof plans / sizeof plans[0] ? plans[state].count : 0;
+    return state < COUNT(plans) ? plans[state].count : 0;
 }
 
 /* ---- The machine's side ---- */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/cloud.h"
 #include "catalogue/cloud_calls.h"
 #include "catalogue/cluster.h"
@@ -16,7 +17,6 @@
 #include "https/scopes.h"
 #include "protocol/json_write.h"
 
-#define MINUTE_MS UINT64_C(60000)
 #define ROWS_CALLS_MAX 1000U            /* An hour, for verdicts that nobody clicked. */
 #define QUOTA_DOCUMENTED 8000U          /* Calls an hour, until the cloud names a limit. */
 #define QUOTA_KNOWN_MS (10 * MINUTE_MS) /* How long the cloud's word on its quota counts. */

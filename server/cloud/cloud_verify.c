@@ -8,7 +8,8 @@
 #include "store/command.h"
 
 /* One that was verified before organisations were kept is due like a new one. */
-static struct status credentials(void *context, struct arena *arena, struct codec_list *out)
+static struct status credentials(void *context, struct arena *arena,
+                                 union list_of_credential_view *out)
 {
     const struct cloud *cloud = context;
     struct status status = store_credentials(cloud->context.store, arena, out);

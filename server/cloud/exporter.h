@@ -122,7 +122,7 @@ void exporter_on_timer(struct exporter *exporter);
 /* Begin nothing new; `drained` is called when nothing is under way, perhaps from within. */
 void exporter_drain(struct exporter *exporter);
 
-/* "idle", "sending", "waiting to try again", "not registered", ...: for people. Never NULL. */
+/* "idle", "sending", "waiting to try again", "not enabled", ...: for people. Never NULL. */
 const char *exporter_state(const struct exporter *exporter);
 
 #endif

@@ -8,12 +8,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "protocol/json_write.h"
-#include "protocol/relay.h"
+#include "protocol/schema/relay.h"
 
 #define CLASS_CLUSTER "muster-cluster"
 #define CLASS_SERIAL "muster-serial"
@@ -28,7 +29,7 @@ _Static_assert(RELAY_AUTHORIZATION_SIZE == sizeof SCHEME - 1 + (size_t)2 * SEAL_
 /* KNOWN: the names. INFERRED: that the generic type takes those of tiles in an instance's settings. */
 static const char *const apis[] = {"health", "observe/observables", "refer/observables",
                                    "tiles",  "tiles/tile",          "tiles/tile-data"};
-#define API_COUNT (sizeof apis / sizeof apis[0])
+#define API_COUNT COUNT(apis)
 #define TILE_API_COUNT 3U /* The last ones. */
 
 /* ---- Writing ---- */
@@ -175,11 +176,11 @@ bool instance_lacks_apis(const json_t *settings)
 
     for (size_t i = 0; i < json_array_size(listed); i++) {
         const char *name = json_string_value(json_array_get(listed, i));
-        for (size_t k = 0; name != NULL && k < sizeof apis / sizeof apis[0]; k++) {
+        for (size_t k = 0; name != NULL && k < COUNT(apis); k++) {
             known += strcmp(name, apis[k]) == 0;
         }
     }
-    return listed != NULL && known < sizeof apis / sizeof apis[0];
+    return listed != NULL && known < COUNT(apis);
 }
 
 bool instance_is_own_type(const json_t *type)

@@ -99,21 +99,22 @@ static void make_list(struct arena *arena, struct codec_list *list, size_t size)
     *list = (struct codec_list){.items = arena_alloc(arena, PIVOT_ROWS_MAX, size)};
 }
 
-static void add_fault(struct arena *arena, struct codec_list *faults, struct slice module,
-                      const struct coded_draft *what)
+static void add_fault(struct arena *arena, union list_of_rpc_pivot_fault *faults,
+                      struct slice module, const struct coded_draft *what)
 {
-    struct rpc_pivot_fault *row = add_row(faults, sizeof *row);
+    struct rpc_pivot_fault *row = add_row(&faults->any, sizeof *row);
     if (row != NULL) {
         const struct coded shown = coded_make(arena, what);
         *row = (struct rpc_pivot_fault){module, shown.text, shown};
     }
 }
 
-void pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_list *out)
+void pivot_read_faults(const json_t *answer, struct arena *arena,
+                       union list_of_rpc_pivot_fault *out)
 {
     const json_t *errors = json_object_get(answer, "errors");
 
-    make_list(arena, out, sizeof(struct rpc_pivot_fault));
+    make_list(arena, &out->any, sizeof(struct rpc_pivot_fault));
     for (size_t i = 0; i < json_array_size(errors) && out->count < PIVOT_ROWS_MAX; i++) {
         const json_t *item = json_array_get(errors, i);
         struct slice what = text_of(arena, item, "message", PIVOT_ABOUT_SIZE_MAX);
@@ -228,7 +229,7 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
     const json_t *items = json_object_get(answer, "data");
 
     *menu = (struct rpc_pivot_menu){0};
-    make_list(arena, &menu->links, sizeof(struct rpc_pivot_link));
+    make_list(arena, &menu->links.any, sizeof(struct rpc_pivot_link));
     pivot_read_faults(answer, arena, &menu->faults);
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
@@ -238,7 +239,7 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
             add_fault(arena, &menu->faults, module, CODED_MODULE_LINK_UNSAFE());
             continue;
         }
-        struct rpc_pivot_link *row = add_row(&menu->links, sizeof *row);
+        struct rpc_pivot_link *row = add_row(&menu->links.any, sizeof *row);
         if (row == NULL) {
             break;
         }
@@ -321,7 +322,7 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
     const json_t *items = json_object_get(answer, "data");
 
     *menu = (struct rpc_pivot_menu){0};
-    make_list(arena, &menu->actions, sizeof(struct rpc_pivot_action));
+    make_list(arena, &menu->actions.any, sizeof(struct rpc_pivot_action));
     pivot_read_faults(answer, arena, &menu->faults);
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
@@ -331,7 +332,7 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
             add_fault(arena, &menu->faults, module_of(arena, item), CODED_MODULE_ACTION_UNNAMED());
             continue;
         }
-        struct rpc_pivot_action *row = add_row(&menu->actions, sizeof *row);
+        struct rpc_pivot_action *row = add_row(&menu->actions.any, sizeof *row);
         if (row == NULL) {
             break;
         }
@@ -364,14 +365,14 @@ static struct slice first_text(struct arena *arena, const json_t *document,
 }
 
 static void read_judgements(const json_t *item, struct arena *arena, struct slice module,
-                            struct codec_list *out)
+                            union list_of_rpc_judgement *out)
 {
     static const char *const keys[] = {"reason", "source", "title"};
     const json_t *documents = documents_of(item, "judgements");
 
     for (size_t i = 0; i < json_array_size(documents); i++) {
         const json_t *document = json_array_get(documents, i);
-        struct rpc_judgement *row = add_row(out, sizeof *row);
+        struct rpc_judgement *row = add_row(&out->any, sizeof *row);
         if (row == NULL) {
             return;
         }
@@ -385,14 +386,14 @@ static void read_judgements(const json_t *item, struct arena *arena, struct slic
 }
 
 static void read_sightings(const json_t *item, struct arena *arena, struct slice module,
-                           struct codec_list *out)
+                           union list_of_rpc_pivot_sighting *out)
 {
     static const char *const keys[] = {"title", "short_description", "description"};
     const json_t *documents = documents_of(item, "sightings");
 
     for (size_t i = 0; i < json_array_size(documents); i++) {
         const json_t *document = json_array_get(documents, i);
-        struct rpc_pivot_sighting *row = add_row(out, sizeof *row);
+        struct rpc_pivot_sighting *row = add_row(&out->any, sizeof *row);
         if (row == NULL) {
             return;
         }
@@ -406,13 +407,13 @@ static void read_sightings(const json_t *item, struct arena *arena, struct slice
 }
 
 static void read_indicators(const json_t *item, struct arena *arena, struct slice module,
-                            struct codec_list *out)
+                            union list_of_rpc_indicator *out)
 {
     static const char *const keys[] = {"title", "short_description", "description"};
     const json_t *documents = documents_of(item, "indicators");
 
     for (size_t i = 0; i < json_array_size(documents); i++) {
-        struct rpc_indicator *row = add_row(out, sizeof *row);
+        struct rpc_indicator *row = add_row(&out->any, sizeof *row);
         if (row == NULL) {
             return;
         }
@@ -426,9 +427,9 @@ struct status pivot_read_report(const json_t *answer, struct arena *arena, void 
     struct rpc_pivot_report *report = out;
     const json_t *modules = json_object_get(answer, "data");
 
-    make_list(arena, &report->judgements, sizeof(struct rpc_judgement));
-    make_list(arena, &report->sightings, sizeof(struct rpc_pivot_sighting));
-    make_list(arena, &report->indicators, sizeof(struct rpc_indicator));
+    make_list(arena, &report->judgements.any, sizeof(struct rpc_judgement));
+    make_list(arena, &report->sightings.any, sizeof(struct rpc_pivot_sighting));
+    make_list(arena, &report->indicators.any, sizeof(struct rpc_indicator));
     for (size_t i = 0; i < json_array_size(modules); i++) {
         const json_t *item = json_array_get(modules, i);
         struct slice module = module_of(arena, item);

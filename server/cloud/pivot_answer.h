@@ -43,7 +43,8 @@ void pivot_read_verdict(const json_t *answer, const struct record_observable *ob
                         struct pivot_verdict *out);
 
 /* errors[]: a list of rpc_pivot_fault. */
-void pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_list *out);
+void pivot_read_faults(const json_t *answer, struct arena *arena,
+                       union list_of_rpc_pivot_fault *out);
 
 /* enrich/refer: `links` and `faults`. respond/observables: `actions` and `faults`. `*out` is struct
  * rpc_pivot_menu. */

@@ -356,7 +356,9 @@ bool probe_on_answer(struct probe *probe, const struct probe_answer *answer)
 static struct rpc_probe_row question(const char *name, bool answered, struct slice note)
 {
     return (struct rpc_probe_row){
-        .name = slice_of(name), .outcome = slice_of(answered ? "answered" : "open"), .note = note};
+        .name = slice_of(name),
+        .outcome = slice_of(answered ? PROBE_OUTCOME_ANSWERED : PROBE_OUTCOME_OPEN),
+        .note = note};
 }
 
 static void view_questions(const struct probe *probe, struct arena *arena,
@@ -412,12 +414,12 @@ void probe_view(const struct probe *probe, struct arena *arena, struct rpc_probe
                                          .status = row->status,
                                          .took_ms = row->took_ms};
     }
-    out->calls = (struct codec_list){.items = rows, .count = probe->row_count};
+    out->calls = (union list_of_rpc_probe_row){.items = rows, .count = probe->row_count};
     out->done = probe->phase == PROBE_DONE;
     if (out->done && probe->facts.mode != PROBE_CLEAN) {
         view_questions(probe, arena, rows + probe->row_count);
-        out->questions =
-            (struct codec_list){.items = rows + probe->row_count, .count = QUESTION_COUNT};
+        out->questions = (union list_of_rpc_probe_row){.items = rows + probe->row_count,
+                                                       .count = QUESTION_COUNT};
     }
     for (size_t i = 0; i < PROBE_KIND_COUNT; i++) {
         out->data_left = out->data_left || probe->items[i].left;

@@ -17,7 +17,7 @@
 
 #include "https/region.h"
 #include "instance.h"
-#include "protocol/cloud_check.h"
+#include "protocol/schema/cloud_check.h"
 
 #define PROBE_PATH_SIZE (INSTANCE_PATH_SIZE + 128)
 #define PROBE_TEXT_SIZE 240

@@ -9,7 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "https/json_read.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/sighting.h"
@@ -22,7 +24,6 @@
 #define ADDED "[{\"type\":\"ip\",\"value\":\"" ADDRESS "\"}]"
 #define NOTE "[{\"type\":\"note\",\"text\":\"" TITLE "\"}]"
 #define IMPORT "/ctia/bundle/import?external-key-prefixes=" SIGHTING_PREFIX
-#define DAY_MS UINT64_C(86400000)
 
 /* ---- Reading ---- */
 
@@ -426,8 +427,7 @@ const struct probe_step probe_steps[] = {
 };
 /* clang-format on */
 
-const size_t probe_step_count = sizeof probe_steps / sizeof probe_steps[0];
+const size_t probe_step_count = COUNT(probe_steps);
 
-_Static_assert(sizeof probe_steps / sizeof probe_steps[0] + (size_t)2 * PROBE_KIND_COUNT <=
-                   RPC_PROBE_ROWS_MAX,
+_Static_assert(COUNT(probe_steps) + (size_t)2 * PROBE_KIND_COUNT <= RPC_PROBE_ROWS_MAX,
                "a row for each step, and for each removal before and after them");

@@ -8,10 +8,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/units.h"
 #include "catalogue/cluster.h"
 #include "protocol/json_write.h"
-
-#define MINUTE_MS UINT64_C(60000)
 
 /* How long the answer of a module that did not fail counts. */
 static const uint64_t kept_ms[DISPOSITION_END] = {

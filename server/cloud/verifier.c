@@ -62,7 +62,8 @@ static bool is_requested(const struct verifier *verifier, struct slice name)
     return false;
 }
 
-static const struct credential_view *find(const struct codec_list *credentials, struct slice name)
+static const struct credential_view *find(const union list_of_credential_view *credentials,
+                                          struct slice name)
 {
     const struct credential_view *items = credentials->items;
 
@@ -135,7 +136,7 @@ static void ask(struct verifier *verifier, const struct credential_view *credent
 }
 
 static const struct credential_view *pick(struct verifier *verifier,
-                                          const struct codec_list *credentials)
+                                          const union list_of_credential_view *credentials)
 {
     const struct credential_view *items = credentials->items;
     bool due = verifier->ops->monotonic_ms(verifier->context) >= verifier->due_ms;
@@ -153,19 +154,18 @@ static const struct credential_view *pick(struct verifier *verifier,
     return NULL;
 }
 
-static bool any_unverified(const struct codec_list *credentials)
+static bool any_unverified(const union list_of_credential_view *credentials)
 {
-    const struct credential_view *items = credentials->items;
 
     for (size_t i = 0; i < credentials->count; i++) {
-        if (items[i].verified_at_ms == 0) {
+        if (credentials->items[i].verified_at_ms == 0) {
             return true;
         }
     }
     return false;
 }
 
-static void act(struct verifier *verifier, const struct codec_list *credentials)
+static void act(struct verifier *verifier, const union list_of_credential_view *credentials)
 {
     const struct credential_view *credential = pick(verifier, credentials);
 
@@ -183,7 +183,7 @@ static void act(struct verifier *verifier, const struct codec_list *credentials)
 static void run(struct verifier *verifier)
 {
     struct arena arena = {0};
-    struct codec_list credentials = {0};
+    union list_of_credential_view credentials = {0};
 
     if (!verifier->leading || verifier->state != VERIFIER_IDLE) {
         return;
@@ -201,7 +201,7 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
                                void *argument)
 {
     struct arena arena = {0};
-    struct codec_list credentials = {0};
+    union list_of_credential_view credentials = {0};
     struct verifier_request request = {.taken = true, .done = done, .argument = argument};
     size_t i = 0;
 

@@ -38,7 +38,8 @@ enum verifier_state {
 struct verifier_ops {
     uint64_t (*monotonic_ms)(void *context);
     uint64_t (*random)(void *context);
-    struct status (*credentials)(void *context, struct arena *arena, struct codec_list *out);
+    struct status (*credentials)(void *context, struct arena *arena,
+                                 union list_of_credential_view *out);
     /* OK: one verifier_on_answer(), later. STATUS_INVALID and STATUS_REFUSED: these credentials
      * cannot be asked about, whenever (region, sealed otherwise). */
     struct status (*ask)(void *context, const struct credential_view *credential);

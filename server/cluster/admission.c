@@ -121,7 +121,7 @@ static void check_name(struct store *store, const struct rpc_admit *admit, struc
     arena_release(&arena);
 }
 
-static void check_members(const struct codec_list *members, const struct rpc_admit *admit,
+static void check_members(const union list_of_member *members, const struct rpc_admit *admit,
                           uint64_t node_id, struct admission *out)
 {
     const struct member *all = members->items;
@@ -146,7 +146,7 @@ struct status admission_of_joiner(struct store *store, const struct rpc_admit *a
 {
     struct arena arena = {0};
     struct cluster_view cluster;
-    struct codec_list members;
+    union list_of_member members;
     enum registration_state state;
     *out = (struct admission){.name = admit->name};
     struct status status = store_cluster(store, &arena, &cluster);
@@ -270,18 +270,18 @@ static struct coded_words word_reason(const struct admission *admission, size_t 
 }
 
 void admission_problems(const struct admission *admission, struct arena *arena,
-                        struct codec_list *out)
+                        union list_of_rpc_problem *out)
 {
     struct rpc_problem *problems = arena_alloc(arena, admission->count, sizeof *problems);
     for (size_t i = 0; i < admission->count; i++) {
         const struct coded_words words = word_reason(admission, i, arena);
         problems[i] = (struct rpc_problem){.what = words.what, .remedy = words.help};
     }
-    *out = (struct codec_list){.items = problems, .count = admission->count};
+    *out = (union list_of_rpc_problem){.items = problems, .count = admission->count};
 }
 
 /* Append what `all` does not have yet; room was made. */
-static size_t add_new(struct rpc_problem *all, size_t count, const struct codec_list *more)
+static size_t add_new(struct rpc_problem *all, size_t count, const union list_of_rpc_problem *more)
 {
     const struct rpc_problem *problems = more->items;
     for (size_t i = 0; i < more->count; i++) {
@@ -296,14 +296,14 @@ static size_t add_new(struct rpc_problem *all, size_t count, const struct codec_
     return count;
 }
 
-void admission_merge(const struct admission *own, const struct codec_list *theirs,
-                     struct arena *arena, struct codec_list *out)
+void admission_merge(const struct admission *own, const union list_of_rpc_problem *theirs,
+                     struct arena *arena, union list_of_rpc_problem *out)
 {
-    struct codec_list first;
+    union list_of_rpc_problem first;
     struct rpc_problem *all = arena_alloc(arena, own->count + theirs->count, sizeof *all);
     admission_problems(own, arena, &first);
     size_t count = add_new(all, 0, &first);
-    *out = (struct codec_list){.items = all, .count = add_new(all, count, theirs)};
+    *out = (union list_of_rpc_problem){.items = all, .count = add_new(all, count, theirs)};
 }
 
 void admission_message(const struct admission *admission, char *out, size_t out_size)

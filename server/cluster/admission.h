@@ -116,11 +116,11 @@ MUST_USE struct status admission_of_appliance(struct store *store, const struct 
 
 /* As a list of struct rpc_problem, in the arena. */
 void admission_problems(const struct admission *admission, struct arena *arena,
-                        struct codec_list *out);
+                        union list_of_rpc_problem *out);
 
 /* The same, followed by the problems that another node found; each once. */
-void admission_merge(const struct admission *own, const struct codec_list *theirs,
-                     struct arena *arena, struct codec_list *out);
+void admission_merge(const struct admission *own, const union list_of_rpc_problem *theirs,
+                     struct arena *arena, union list_of_rpc_problem *out);
 
 /* Answer the call with all reasons, of which there is one at least: "[registered] ... [name_exists]
  * ...", a newline, and what helps against each. The error's number is the first one's. */

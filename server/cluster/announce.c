@@ -89,7 +89,7 @@ static void take_news(struct daemon *daemon, const struct rpc_announce *said)
 /* All that this node knows, itself first; false if the members cannot be read. */
 static bool tell(struct daemon *daemon, struct arena *arena, struct rpc_announce *out)
 {
-    struct codec_list members;
+    union list_of_member members;
     if (failed(store_members(daemon->store, arena, &members))) {
         return false;
     }
@@ -243,12 +243,11 @@ static bool is_asked(const struct announcer *announcer, uint64_t node_id)
 }
 
 /* Where the member whose turn it is may be: by the news, then by the state. */
-static bool list_addresses(struct announcer *announcer, const struct codec_list *members,
+static bool list_addresses(struct announcer *announcer, const union list_of_member *members,
                            struct question *question, struct ask_addresses *out)
 {
     struct daemon *daemon = announcer->daemon;
-    const struct member *all = members->items;
-    const struct member *member = &all[announcer->turn++ % members->count];
+    const struct member *member = &members->items[announcer->turn++ % members->count];
     question->about = member->node_id;
     if (member->node_id == daemon->identity.node_id || member->standing == STANDING_REMOVED ||
         is_asked(announcer, member->node_id)) {
@@ -274,7 +273,7 @@ static bool list_contact(const struct announcer *announcer, struct question *que
 }
 
 static void ask_next(struct announcer *announcer, struct question *question,
-                     const struct codec_list *members, const struct rpc_announce *news)
+                     const union list_of_member *members, const struct rpc_announce *news)
 {
     struct ask_question asked = {
         .believe = believe_member,
@@ -295,7 +294,7 @@ static void ask_next(struct announcer *announcer, struct question *question,
 
 static void ask_round(struct announcer *announcer, struct arena *arena)
 {
-    struct codec_list members;
+    union list_of_member members;
     struct rpc_announce announce;
     if (failed(store_members(announcer->daemon->store, arena, &members)) ||
         !tell(announcer->daemon, arena, &announce)) {

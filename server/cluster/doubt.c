@@ -138,7 +138,7 @@ static bool is_removed_in_own_lineage(struct daemon *daemon, const struct rpc_st
                          answer->lineage == cluster.lineage;
     arena_release(&arena);
     return is_same && answer->reason.size == 0 &&
-           slice_equal(answer->standing, slice_of("removed"));
+           slice_equal(answer->standing, slice_of(KNOWN_STANDING_REMOVED));
 }
 
 bool doubt_is_removal_certain(const struct doubt *doubt)
@@ -246,7 +246,7 @@ static void list_named(const struct join_token *token, struct ask_addresses *out
 static void list_contacts(struct daemon *daemon, struct ask_addresses *out)
 {
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     const struct ask_addresses *contacts = &daemon->identity.contacts;
     if (failed(store_members(daemon->store, &arena, &members))) {
         members.count = 0;
@@ -269,7 +269,7 @@ static void list_next(struct doubt *doubt, struct ask_addresses *out)
 {
     struct daemon *daemon = doubt->daemon;
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     if (failed(store_members(daemon->store, &arena, &members))) {
         members.count = 0;
     }

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/address_scope.h"
+#include "base/array.h"
 #include "catalogue/stream.h"
 #include "node/call.h"
 #include "node/config.h"
@@ -28,7 +29,7 @@ static const char *own_address(const struct config *config, enum join_port port)
 
 static struct join_obstacle *add(struct join_obstacles *obstacles)
 {
-    assert(obstacles->count < sizeof obstacles->all / sizeof obstacles->all[0]);
+    assert(obstacles->count < COUNT(obstacles->all));
     return &obstacles->all[obstacles->count++];
 }
 
@@ -113,7 +114,7 @@ void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *a
 }
 
 void join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
-                           struct codec_list *problems)
+                           union list_of_rpc_problem *problems)
 {
     if (obstacles->count == 0) {
         return;
@@ -121,13 +122,13 @@ void join_obstacles_append(const struct join_obstacles *obstacles, struct arena 
     const size_t count = problems->count + obstacles->count;
     struct rpc_problem *all = arena_alloc(arena, count, sizeof *all);
     for (size_t i = 0; i < problems->count; i++) {
-        all[i] = ((const struct rpc_problem *)problems->items)[i];
+        all[i] = problems->items[i];
     }
     for (size_t i = 0; i < obstacles->count; i++) {
         all[problems->count + i] = (struct rpc_problem){
             .what = slice_of(obstacles->all[i].what), .remedy = slice_of(obstacles->all[i].remedy)};
     }
-    *problems = (struct codec_list){.items = all, .count = count};
+    *problems = (union list_of_rpc_problem){.items = all, .count = count};
 }
 
 void join_obstacles_message(const struct join_obstacles *obstacles, char out[RPC_ERROR_SIZE_MAX])

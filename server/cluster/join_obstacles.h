@@ -53,7 +53,7 @@ void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *a
 
 /* Append them to a list of struct rpc_problem, which then borrows their text. */
 void join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
-                           struct codec_list *problems);
+                           union list_of_rpc_problem *problems);
 
 /* Answer the call with all of them, of which there is one at least. */
 void join_obstacles_refuse(const struct join_obstacles *obstacles, struct call *call);

@@ -118,13 +118,14 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
 }
 
 /* Whom to ask later; this node itself, which is listed as joining, has nothing to tell. */
-static struct status take_contacts(const struct codec_list *members, const struct join_token *token,
-                                   uint64_t own_id, struct ask_addresses *out)
+static struct status take_contacts(const union list_of_rpc_member *members,
+                                   const struct join_token *token, uint64_t own_id,
+                                   struct ask_addresses *out)
 {
     const struct rpc_member *all = members->items;
     for (size_t i = 0; i < members->count && out->count < ASK_ADDRESSES_MAX; i++) {
         if (all[i].node_id != own_id && all[i].rpc_address.size > 0 &&
-            !slice_equal(all[i].standing, slice_of("removed")) &&
+            !slice_equal(all[i].standing, slice_of(NODE_STANDING_REMOVED)) &&
             slice_to_text(all[i].rpc_address, out->texts[out->count], ADDRESS_SIZE)) {
             out->count++;
         }
@@ -187,7 +188,7 @@ struct status join_identity(struct daemon *daemon, const struct join_token *toke
     const struct rpc_member *members = admitted->members.items;
     for (size_t i = 0; i < admitted->members.count && staged->member_count < IDENTITY_MEMBERS_MAX;
          i++) {
-        if (!slice_equal(members[i].standing, slice_of("removed"))) {
+        if (!slice_equal(members[i].standing, slice_of(NODE_STANDING_REMOVED))) {
             staged->members[staged->member_count++] = members[i].node_id;
         }
     }

@@ -57,7 +57,7 @@ static struct status wrap_to(const struct key_context *context, const struct mem
 static struct status wrap_to_all(const struct key_context *context, struct arena *arena,
                                  struct slice key, struct key_rotate *out)
 {
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_members(context->store, arena, &members);
     if (failed(status)) {
         return status;
@@ -72,7 +72,7 @@ static struct status wrap_to_all(const struct key_context *context, struct arena
             count++;
         }
     }
-    out->holders = (struct codec_list){.items = holders, .count = count};
+    out->holders = (union list_of_key_holder){.items = holders, .count = count};
     return status;
 }
 
@@ -272,8 +272,8 @@ static void on_proposed(void *argument, struct status status, struct apply_outco
 }
 
 /* The first member that the list does not name, or that does not hold the key; false if there is none. */
-static bool find_without(const struct codec_list *members, const struct codec_list *holders,
-                         bool held, struct member *out)
+static bool find_without(const union list_of_member *members,
+                         const union list_of_key_holder *holders, bool held, struct member *out)
 {
     const struct member *all = members->items;
     struct key_holder holder;
@@ -293,7 +293,7 @@ static struct status next_step(const struct key_context *context, struct arena *
                                bool *any)
 {
     const struct keyring *keys = context->keys;
-    struct codec_list members;
+    union list_of_member members;
     struct member member;
     struct status status = store_members(context->store, arena, &members);
     *any = false;

@@ -322,7 +322,7 @@ static struct status count_others(struct daemon *daemon, bool *in_cluster, size_
 {
     struct arena arena = {0};
     struct cluster_view cluster;
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_cluster(daemon->store, &arena, &cluster);
     if (!failed(status)) {
         status = store_members(daemon->store, &arena, &members);

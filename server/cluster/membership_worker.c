@@ -180,7 +180,7 @@ static bool look(struct membership *membership, struct arena *arena, struct memb
     const struct config *config = &daemon->config;
     uint64_t now_ms = clock_monotonic_ms();
     struct cluster_view cluster;
-    struct codec_list members;
+    union list_of_member members;
     struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
     if (failed(store_cluster(daemon->store, arena, &cluster)) ||
         failed(store_members(daemon->store, arena, &members)) || members.count == 0) {

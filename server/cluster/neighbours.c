@@ -202,7 +202,7 @@ void neighbours_ask_again(struct neighbours *neighbours)
 }
 
 /* The member that is due for longest, so that each gets its turn however many are not well. */
-static void ask_next(struct neighbours *neighbours, struct codec_list members, uint64_t now_ms)
+static void ask_next(struct neighbours *neighbours, union list_of_member members, uint64_t now_ms)
 {
     const struct member *all = members.items;
     struct row *next = NULL;
@@ -240,7 +240,7 @@ static void forget_readings_if_set(struct neighbours *neighbours)
     neighbours->clock_base_ms = base_ms;
 }
 
-static bool is_member(struct codec_list members, uint64_t node_id)
+static bool is_member(union list_of_member members, uint64_t node_id)
 {
     const struct member *all = members.items;
     for (size_t i = 0; i < members.count; i++) {
@@ -252,7 +252,7 @@ static bool is_member(struct codec_list members, uint64_t node_id)
 }
 
 /* The readings that count, this node's among them, by rising offset. The others lose their verdicts. */
-static size_t list_readings(struct neighbours *neighbours, struct codec_list members,
+static size_t list_readings(struct neighbours *neighbours, union list_of_member members,
                             struct reading *out[CONSENSUS_NODES_MAX + 1])
 {
     const uint64_t now_ms = clock_monotonic_ms();
@@ -294,7 +294,7 @@ static void dispute(struct reading *reading, const struct reading *first,
                                               .other_id = other->node_id};
 }
 
-static void compare_clocks(struct neighbours *neighbours, struct codec_list members)
+static void compare_clocks(struct neighbours *neighbours, union list_of_member members)
 {
     struct reading *readings[CONSENSUS_NODES_MAX + 1];
     const size_t count = list_readings(neighbours, members, readings);
@@ -316,7 +316,7 @@ static void compare_clocks(struct neighbours *neighbours, struct codec_list memb
     }
 }
 
-static bool is_any_away(const struct neighbours *neighbours, struct codec_list members)
+static bool is_any_away(const struct neighbours *neighbours, union list_of_member members)
 {
     for (size_t i = 0; i < CONSENSUS_NODES_MAX; i++) {
         const struct row *row = &neighbours->rows[i];
@@ -331,7 +331,7 @@ void neighbours_on_tick(struct neighbours *neighbours, uint64_t now_ms)
 {
     struct daemon *daemon = neighbours->daemon;
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     if (now_ms < neighbours->next_ask_ms) {
         return;
     }

@@ -5,8 +5,10 @@
  */
 #include "renewal.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "node/daemon.h"
 #include "node/issue.h"
@@ -15,7 +17,6 @@
 #define OWN_EVERY_MS 2000  /* A comparison; */
 #define ALL_EVERY_MS 60000 /* but each certificate that is read costs some 0.1 ms. */
 #define RETRY_MS 60000     /* What the disk did not take is not tried at every look. */
-#define DAY_MS UINT64_C(86400000)
 
 bool renewal_is_due(uint64_t not_before_ms, uint64_t not_after_ms, uint64_t now_ms)
 {
@@ -31,7 +32,7 @@ unsigned renewal_warning_days(uint64_t not_after_ms, uint64_t now_ms)
     if (now_ms >= not_after_ms) {
         return 0;
     }
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < COUNT(steps); i++) {
         if (not_after_ms - now_ms <= steps[i] * DAY_MS) {
             return steps[i];
         }
@@ -154,10 +155,10 @@ static void warn(const struct renewal *renewal, const char *whose, struct slice 
 }
 
 static void warn_of_all(struct renewal *renewal, struct daemon *daemon, struct arena *arena,
-                        const struct codec_list *members, uint64_t now_ms)
+                        const union list_of_member *members, uint64_t now_ms)
 {
     struct cluster_view cluster;
-    struct codec_list operators;
+    union list_of_operator_view operators;
     const struct member *member = members->items;
     uint64_t until_ms = 0;
     if (!failed(store_cluster(daemon->store, arena, &cluster)) &&
@@ -182,7 +183,7 @@ static void warn_of_all(struct renewal *renewal, struct daemon *daemon, struct a
 static void look_at_all(struct renewal *renewal, struct daemon *daemon, struct arena *arena)
 {
     uint64_t now_ms = clock_now_ms();
-    struct codec_list members;
+    union list_of_member members;
     if (failed(store_members(daemon->store, arena, &members)) || members.count == 0) {
         return; /* It has just begun, and its first entry is not applied. */
     }

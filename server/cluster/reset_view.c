@@ -35,8 +35,8 @@ static void list_records(const struct export_view *export, uint64_t index, struc
 
 static struct status list_shared(struct daemon *daemon, struct discarded *list)
 {
-    struct codec_list credentials;
-    struct codec_list operators;
+    union list_of_credential_view credentials;
+    union list_of_operator_view operators;
     struct registration_view registration;
     struct status status = store_credentials(daemon->store, list->arena, &credentials);
     if (!failed(status)) {

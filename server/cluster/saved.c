@@ -262,7 +262,7 @@ static struct status send_records(struct saved *saved, const struct codec_list *
     struct daemon *daemon = saved->daemon;
     char actor[96];
     struct buffer params = {0};
-    const struct rpc_submit submit = {.feed = slice_of("saved"), .records = *records};
+    const struct rpc_submit submit = {.feed = slice_of("saved"), .records.any = *records};
     (void)snprintf(actor, sizeof actor, "node %.64s", daemon->config.name);
     struct status status = codec_encode(&rpc_submit_codec, CODEC_NAMES, &submit, &params);
     if (!failed(status) && params.size > RPC_FORWARD_SIZE_MAX) {

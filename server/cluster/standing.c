@@ -25,12 +25,12 @@ enum standing_answer standing_read(struct status *status, struct slice result, s
     if (failed(*status)) {
         return STANDING_UNSURE;
     }
-    if (slice_equal(answer->standing, slice_of("none")) ||
-        slice_equal(answer->standing, slice_of("removed"))) {
+    if (slice_equal(answer->standing, slice_of(KNOWN_STANDING_NONE)) ||
+        slice_equal(answer->standing, slice_of(KNOWN_STANDING_REMOVED))) {
         return STANDING_GONE;
     }
-    return slice_equal(answer->standing, slice_of("member")) ||
-                   slice_equal(answer->standing, slice_of("joining"))
+    return slice_equal(answer->standing, slice_of(KNOWN_STANDING_MEMBER)) ||
+                   slice_equal(answer->standing, slice_of(KNOWN_STANDING_JOINING))
                ? STANDING_PRESENT
                : STANDING_UNSURE;
 }

@@ -106,7 +106,7 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         .reason = action->reason,
         .error = action->error,
         .error_coded = action->outcomes.count > 0 ? sum_up(arena, action) : action->error_coded,
-        .outcomes = {outcomes, action->outcomes.count},
+        .outcomes = {.items = outcomes, .count = action->outcomes.count},
         .expires_ms = action->expires_ms,
     };
     if (action->batch != 0) {
@@ -125,7 +125,7 @@ static size_t size_of(struct arena *arena, struct rpc_pivot_answer action)
     return failed(codec_keep(&rpc_pivot_answer_codec, &action, arena, &size)) ? 0 : size;
 }
 
-void action_list_shorten(struct arena *arena, struct codec_list actions)
+void action_list_shorten(struct arena *arena, union list_of_rpc_pivot_answer actions)
 {
     struct rpc_pivot_answer *all = actions.items;
     size_t total = 0;
@@ -282,7 +282,7 @@ struct status action_request_remedy(struct call *call, const struct remedy_ask *
 }
 
 struct status action_gateways(struct call *call, enum action_place target, struct slice name,
-                              struct codec_list *out)
+                              union codec_texts *out)
 {
     struct entries_view view;
     const struct status status = store_entries(call->daemon->store, &call->arena, &view);
@@ -291,7 +291,7 @@ struct status action_gateways(struct call *call, enum action_place target, struc
     }
     const struct appliance_entry *all = view.entries.items;
     struct slice *names = arena_alloc(&call->arena, view.entries.count, sizeof *names);
-    *out = (struct codec_list){.items = names};
+    *out = (union codec_texts){.items = names};
     bool has_manager = false;
     for (size_t i = 0; i < view.entries.count; i++) {
         if (!entry_has_rest(&all[i]) || (name.size > 0 && !slice_equal(name, all[i].access.name))) {

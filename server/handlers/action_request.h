@@ -54,7 +54,7 @@ enum action_place { ACTION_ON_DICTIONARIES, ACTION_ON_QUARANTINES };
 /* The names of the entries with REST access that have the target, as texts; only `name`, unless that is
  * empty. STATUS_NOT_FOUND if there are none. */
 MUST_USE struct status action_gateways(struct call *call, enum action_place target,
-                                       struct slice name, struct codec_list *out);
+                                       struct slice name, union codec_texts *out);
 
 struct term;
 struct rpc_own_domains;
@@ -81,6 +81,6 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
 
 /* Of struct rpc_pivot_answer, newest first. While they exceed ACTIONS_SIZE_MAX, the oldest keep only the English of
  * their errors, so that codes never push an action out of an answer. */
-void action_list_shorten(struct arena *arena, struct codec_list actions);
+void action_list_shorten(struct arena *arena, union list_of_rpc_pivot_answer actions);
 
 #endif

@@ -24,7 +24,7 @@ struct closing {
     struct alert_closing asked;
     size_t next;
     /* Of struct closed_alert: those that wait for the one command at the end. */
-    struct codec_list gathered;
+    union list_of_closed_alert gathered;
     call_step closed;
     void *earlier_state;
 };
@@ -49,8 +49,7 @@ static struct status close_next(struct call *call)
             command = (struct command){.type = COMMAND_RELEASE_DECLINE,
                                        .body.release_decline = {number, asked->note}};
         } else if (asked->alerts.count > 1 || asked->verdict != ALERT_VERDICT_NONE) {
-            ((struct closed_alert *)closing->gathered.items)[closing->gathered.count++].number =
-                number;
+            closing->gathered.items[closing->gathered.count++].number = number;
             continue;
         }
         return call_propose(call, &command, close_next);
@@ -82,7 +81,7 @@ struct status alert_closing_begin(struct call *call, struct alert_closing asked,
 
 struct contained_mail alert_closing_copy_mail(struct arena *arena,
                                               const struct wave_reading *reading,
-                                              struct codec_list chosen, bool is_triaged)
+                                              union codec_texts chosen, bool is_triaged)
 {
     struct contained_message *messages =
         arena_alloc(arena, reading->member_count, sizeof *messages);
@@ -96,12 +95,12 @@ struct contained_mail alert_closing_copy_mail(struct arena *arena,
                                        .sender = arena_copy(arena, member->message.sender)};
     }
     for (size_t i = 0; i < chosen.count; i++) {
-        keys[i] = arena_copy(arena, ((const struct slice *)chosen.items)[i]);
+        keys[i] = arena_copy(arena, chosen.items[i]);
     }
     return (struct contained_mail){.messages = messages,
                                    .count = reading->member_count,
                                    .message_count = reading->wave.message_count,
-                                   .chosen = {keys, chosen.count},
+                                   .chosen = {.items = keys, .count = chosen.count},
                                    .is_triaged = is_triaged};
 }
 
@@ -165,13 +164,13 @@ static struct status find_settled(struct read_job *read)
 {
     struct finding_job *job = (struct finding_job *)read;
     struct report *report = &job->report;
-    struct codec_list alerts = {0};
+    union list_of_alert_view alerts = {0};
     report->status = store_flushed_alerts(report->store, &report->arena, &alerts);
     report->end_at_ms = clock_monotonic_ms() + FINDING_MS;
     job->alerts.items = arena_alloc(&report->arena, RPC_ALERTS_MAX, sizeof *job->alerts.items);
     job->alerts.count = 0;
     for (size_t i = 0; i < alerts.count && job->alerts.count < RPC_ALERTS_MAX; i++) {
-        const struct alert_view *alert = (const struct alert_view *)alerts.items + i;
+        const struct alert_view *alert = alerts.items + i;
         if (may_be_settled(job->mail, alert) && has_chosen_mail(report, job->mail, alert->number)) {
             job->alerts.items[job->alerts.count++].number = alert->number;
         }

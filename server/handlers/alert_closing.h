@@ -47,14 +47,14 @@ struct contained_mail {
     /* How many messages the whole campaign has, as in struct rpc_wave. */
     uint64_t message_count;
     /* The result of wave_case_list_chosen(). */
-    struct codec_list chosen;
+    union codec_texts chosen;
     bool is_triaged;
 };
 
 /* The result lies in `arena`. */
 struct contained_mail alert_closing_copy_mail(struct arena *arena,
                                               const struct wave_reading *reading,
-                                              struct codec_list chosen, bool is_triaged);
+                                              union codec_texts chosen, bool is_triaged);
 
 /*
  * Find the open alerts of reported mail that a containment settles, put them into `*out`, and call `found`. Their

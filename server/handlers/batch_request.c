@@ -63,7 +63,7 @@ static struct status read_copy(struct call *call, struct rpc_remedy_item *item,
         is_central || holder == NULL ? entry_find(&state->entries, item->appliance) : holder;
     *out = (struct remedy_ask){
         .remedy = remedy_kind_of_item(item->what),
-        .appliances = {&item->search.appliance, 1},
+        .appliances = {.items = &item->search.appliance, .count = 1},
         .quarantine = query.quarantine,
         .mid = item->id,
         .generation = item->generation,
@@ -165,7 +165,7 @@ static struct status read_items(struct call *call, const struct rpc_own_domains 
             copies[i] = held_dangers_copy_of(&all[i]);
         }
     }
-    state->batch.items = (struct codec_list){all, count};
+    state->batch.items = (union list_of_remedy_ask){.items = all, .count = count};
     return held_dangers_judge(call, copies, count, on_judged);
 }
 
@@ -206,7 +206,7 @@ struct status batch_request_propose(struct call *call, struct command *command)
 /* ---- Progress ---- */
 
 /* With many gateways the outcomes at each may not fit an answer. An action's own error still sums them up. */
-static void fit_answer(struct arena *arena, struct codec_list actions)
+static void fit_answer(struct arena *arena, union list_of_rpc_pivot_answer actions)
 {
     struct rpc_pivot_answer *all = actions.items;
     size_t outcome_count = 0;
@@ -221,7 +221,7 @@ static void fit_answer(struct arena *arena, struct codec_list actions)
 }
 
 struct rpc_remedy_progress batch_progress_of(struct call *call, uint64_t batch,
-                                             struct codec_list stored)
+                                             union list_of_action_view stored)
 {
     struct action_view *all = stored.items;
     struct rpc_pivot_answer *shown = arena_alloc(&call->arena, stored.count, sizeof *shown);
@@ -260,6 +260,7 @@ struct status batch_progress_read(struct call *call, uint64_t batch,
             break;
         }
     }
-    *out = batch_progress_of(call, batch, (struct codec_list){all, count});
+    *out =
+        batch_progress_of(call, batch, (union list_of_action_view){.items = all, .count = count});
     return count == 0 ? fail_as(STATUS_NOT_FOUND, CODED_REMEDY_BATCH_UNKNOWN()) : OK;
 }

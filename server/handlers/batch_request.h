@@ -13,7 +13,7 @@
 
 #include "action_request.h"
 #include "node/call.h"
-#include "protocol/remedy_batch.h"
+#include "protocol/schema/remedy_batch.h"
 #include "store/command.h"
 #include "store/entry.h"
 
@@ -30,7 +30,7 @@ struct batch_request {
     uint64_t casebook;
     struct entries_view entries;
     /* Those with dictionaries, once a block has needed them. */
-    struct codec_list gateways;
+    union codec_texts gateways;
 };
 
 /* Both return as a handler does. Once the command with the batch is applied, the request's `reply` answers. */
@@ -39,7 +39,7 @@ MUST_USE struct status batch_request_propose(struct call *call, struct command *
 
 /* `stored` has struct action_view, the oldest first, also of other batches. */
 struct rpc_remedy_progress batch_progress_of(struct call *call, uint64_t batch,
-                                             struct codec_list stored);
+                                             union list_of_action_view stored);
 
 /* STATUS_NOT_FOUND if the batch is not among the actions that are kept. */
 MUST_USE struct status batch_progress_read(struct call *call, uint64_t batch,

@@ -8,8 +8,10 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "case_view.h"
 #include "catalogue/case_report.h"
 #include "catalogue/message_actions.h"
@@ -26,8 +28,6 @@
 #define EXAMPLES_MAX 3
 /* Gateways whose errors one row names, and as many that have done their part. */
 #define OUTCOMES_MAX 12
-
-#define MINUTE_MS 60000U
 
 struct writer {
     struct buffer *out;
@@ -200,12 +200,11 @@ static void put_first(struct writer *writer, const struct coded_draft *name,
 static void put_examples(struct writer *writer, const struct rpc_wave *wave,
                          const struct coded_draft *name, size_t offset)
 {
-    const struct rpc_wave_message *messages = wave->messages.items;
     struct slice seen[EXAMPLES_MAX + 1];
     size_t count = 0;
     for (size_t i = 0; i < wave->messages.count && count <= EXAMPLES_MAX; i++) {
         size_t at = 0;
-        memcpy(&seen[count], (const char *)&messages[i] + offset, sizeof seen[count]);
+        memcpy(&seen[count], (const char *)&wave->messages.items[i] + offset, sizeof seen[count]);
         while (!slice_equal(seen[at], seen[count])) {
             at++;
         }
@@ -235,26 +234,24 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
 
 static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
 {
-    const struct codec_list notes = answer_gaps_notes(&wave->gaps, &writer->arena);
+    const union list_of_rpc_note notes = answer_gaps_notes(&wave->gaps, &writer->arena);
     const struct coded_style style = {.language = writer->style.language};
     if (!wave->complete) {
         say(writer, "", CODED_CASE_MD_TOO_LOW(), "\n\n");
     }
     for (size_t i = 0; i < notes.count; i++) {
         say(writer, "**", CODED_CASE_MD_GAP(), ":** ");
-        put(writer,
-            note_line((const struct rpc_note *)notes.items + i, &writer->arena, &style).data);
+        put(writer, note_line(notes.items + i, &writer->arena, &style).data);
         put(writer, "\n\n");
     }
 }
 
 static void put_guesses(struct writer *writer, const struct rpc_wave *wave)
 {
-    const struct rpc_triage_guess *guesses = wave->guesses.items;
     size_t count = 0;
     for (size_t i = 0; i < wave->guesses.count; i++) {
         struct coded guess;
-        if (!triage_guess_word(&writer->arena, &guesses[i], &guess)) {
+        if (!triage_guess_word(&writer->arena, &wave->guesses.items[i], &guess)) {
             continue;
         }
         if (count++ == 0) {
@@ -327,7 +324,7 @@ static void put_left(struct writer *writer, const struct rpc_case_left *left)
 
 /* The lists of people who did something, most urgent first. The others follow. */
 static const char *const urgent_lists[] = {"clicked", "blocked", "same_host", "replied"};
-#define URGENT_COUNT (sizeof urgent_lists / sizeof urgent_lists[0])
+#define URGENT_COUNT COUNT(urgent_lists)
 
 static size_t rank_of(const struct rpc_wave_list *list)
 {
@@ -468,7 +465,8 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
     put_cell(writer, " | ", action->value);
     say(writer, " | ", CODED_CASE_MD_STATE(action->state), "");
     for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
-        if (slice_is(outcomes[i].state, "done") && !slice_is(action->state, "done")) {
+        if (slice_is(outcomes[i].state, ACTION_STATE_DONE) &&
+            !slice_is(action->state, ACTION_STATE_DONE)) {
             count++;
             put_cell(writer, "; ", outcomes[i].appliance);
             say(writer, ": ", CODED_CASE_MD_STATE(outcomes[i].state), "");
@@ -492,13 +490,12 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
 
 static void put_actions(struct writer *writer, const struct rpc_case_wave *kept)
 {
-    const struct rpc_pivot_answer *actions = kept->actions.items;
     if (kept->actions.count > 0) {
         begin_section(writer, CODED_CASE_MD_ACTIONS());
         begin_table(writer, CODED_CASE_MD_ACTION_COLUMNS());
     }
     for (size_t i = kept->actions.count; i > 0 && has_room(writer); i--) {
-        put_action(writer, &actions[i - 1]);
+        put_action(writer, &kept->actions.items[i - 1]);
     }
     if (kept->more_actions) {
         say(writer, "\n", CODED_CASE_MD_OLDER(), "\n");
@@ -536,14 +533,13 @@ static void put_observables(struct writer *writer, const struct rpc_case *casebo
 
 static void put_message(struct writer *writer, const struct rpc_wave_message *message)
 {
-    const struct slice *recipients = message->recipients.items;
     put_time(writer, "| ", message->at_ms);
     put_cell(writer, " | ", message->appliance);
     put_number(writer, " | ", message->mid);
     put_cell(writer, " | ", message->sender);
     put(writer, " | ");
     for (size_t i = 0; i < message->recipients.count; i++) {
-        put_cell(writer, i > 0 ? ", " : "", recipients[i]);
+        put_cell(writer, i > 0 ? ", " : "", message->recipients.items[i]);
     }
     if (message->recipient_count > message->recipients.count) {
         say(writer, " ", CODED_CASE_MD_MORE(message->recipient_count - message->recipients.count),
@@ -564,7 +560,7 @@ static void put_messages(struct writer *writer, const struct rpc_wave *wave)
         begin_table(writer, CODED_CASE_MD_MESSAGE_COLUMNS());
     }
     for (size_t i = 0; i < wave->messages.count && has_room(writer); i++) {
-        put_message(writer, (const struct rpc_wave_message *)wave->messages.items + i);
+        put_message(writer, wave->messages.items + i);
     }
     if (wave->message_count > wave->messages.count) {
         say(writer, "\n", CODED_CASE_MD_MESSAGES_CUT(wave->messages.count), "\n");

@@ -6,6 +6,7 @@
 #include "case_summary.h"
 
 #include "action_request.h"
+#include "base/array.h"
 #include "catalogue/message_actions.h"
 #include "catalogue/remedies.h"
 #include "catalogue/removal.h"
@@ -32,8 +33,9 @@ static enum line line_of(const struct rpc_pivot_answer *action)
                                                      [LINE_RELEASED] = "release",
                                                      [LINE_BLOCKED] = "list",
                                                      [LINE_UNBLOCKED] = "unlist"};
-    if (!slice_equal(action->state, slice_of("done"))) {
-        return slice_equal(action->state, slice_of("asked")) ? LINE_WAITING : LINE_FAILED;
+    if (!slice_equal(action->state, slice_of(ACTION_STATE_DONE))) {
+        return slice_equal(action->state, slice_of(ACTION_STATE_ASKED)) ? LINE_WAITING
+                                                                        : LINE_FAILED;
     }
     for (enum line line = 0; action->outcomes.count > 0 && line < LINE_CLOUD; line++) {
         if (remedies[line] != NULL && slice_equal(action->action, slice_of(remedies[line]))) {
@@ -69,7 +71,7 @@ static bool is_superseded(const struct rpc_pivot_answer *actions, size_t index)
     return false;
 }
 
-struct codec_list case_summary(struct codec_list actions, struct arena *arena)
+union list_of_coded case_summary(union list_of_rpc_pivot_answer actions, struct arena *arena)
 {
     const struct rpc_pivot_answer *all = actions.items;
     uint64_t counts[LINE_COUNT] = {0};
@@ -94,11 +96,11 @@ struct codec_list case_summary(struct codec_list actions, struct arena *arena)
             lines[count++] = coded_make(arena, drafts[line]);
         }
     }
-    return (struct codec_list){lines, count};
+    return (union list_of_coded){.items = lines, .count = count};
 }
 
 struct status case_summary_add_moves(struct store *store, struct arena *arena, uint64_t id,
-                                     struct codec_list *lines)
+                                     union list_of_coded *lines)
 {
     struct move_counts counts = {0};
     const struct status status = store_move_counts(store, id, &counts);
@@ -113,19 +115,19 @@ struct status case_summary_add_moves(struct store *store, struct arena *arena, u
                 {of[MOVE_RESTORED], CODED_SUMMARY_MOVED_BACK(of[MOVE_RESTORED])},
                 {counts.open, CODED_SUMMARY_MOVING(counts.open)},
                 {left, CODED_SUMMARY_UNMOVED(left)}};
-    _Static_assert(LINE_COUNT + sizeof rows / sizeof rows[0] <= CASE_SUMMARY_MAX, "all lines fit");
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    _Static_assert(LINE_COUNT + COUNT(rows) <= CASE_SUMMARY_MAX, "all lines fit");
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].count > 0) {
-            ((struct coded *)lines->items)[lines->count++] = coded_make(arena, rows[i].draft);
+            lines->items[lines->count++] = coded_make(arena, rows[i].draft);
         }
     }
     return status;
 }
 
 struct status case_summary_read(struct store *store, struct arena *arena, uint64_t id,
-                                struct codec_list *out)
+                                union list_of_coded *out)
 {
-    struct codec_list filed = {0};
+    union list_of_action_view filed = {0};
     const struct status status = store_case_actions(store, arena, id, &filed);
     if (failed(status)) {
         return status;
@@ -135,6 +137,7 @@ struct status case_summary_read(struct store *store, struct arena *arena, uint64
     for (size_t i = 0; i < filed.count; i++) {
         actions[filed.count - 1 - i] = action_show(arena, &oldest_first[i]);
     }
-    *out = case_summary((struct codec_list){actions, filed.count}, arena);
+    *out = case_summary((union list_of_rpc_pivot_answer){.items = actions, .count = filed.count},
+                        arena);
     return case_summary_add_moves(store, arena, id, out);
 }

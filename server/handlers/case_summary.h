@@ -10,17 +10,18 @@
 #define SERVER_CASE_SUMMARY_H
 
 #include "protocol/cases.h"
+#include "protocol/schema/pivot.h"
 #include "store/store.h"
 
 /* Of a list of struct rpc_pivot_answer, newest first. */
-struct codec_list case_summary(struct codec_list actions, struct arena *arena);
+union list_of_coded case_summary(union list_of_rpc_pivot_answer actions, struct arena *arena);
 
 /* Add the lines about a case's removals from mailboxes to a result of case_summary(). */
 MUST_USE struct status case_summary_add_moves(struct store *store, struct arena *arena, uint64_t id,
-                                              struct codec_list *lines);
+                                              union list_of_coded *lines);
 
 /* Of the actions that are filed with a case, and of its removals. */
 MUST_USE struct status case_summary_read(struct store *store, struct arena *arena, uint64_t id,
-                                         struct codec_list *out);
+                                         union list_of_coded *out);
 
 #endif

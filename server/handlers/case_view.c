@@ -77,8 +77,8 @@ static const char *deed_name(uint64_t deed)
     return "changed";
 }
 
-static struct codec_list view_observables(struct arena *arena, uint64_t omitted,
-                                          const struct case_view *view)
+static union list_of_rpc_case_observable view_observables(struct arena *arena, uint64_t omitted,
+                                                          const struct case_view *view)
 {
     const struct case_observable *items = view->observables.items;
     struct rpc_case_observable *rows = arena_alloc(arena, view->observables.count, sizeof *rows);
@@ -96,10 +96,10 @@ static struct codec_list view_observables(struct arena *arena, uint64_t omitted,
             .withheld = withheld_view(omitted, observable->type, observable->value, arena),
         };
     }
-    return (struct codec_list){.items = rows, .count = view->observables.count};
+    return (union list_of_rpc_case_observable){.items = rows, .count = view->observables.count};
 }
 
-static struct codec_list view_notes(struct arena *arena, const struct case_view *view)
+static union list_of_rpc_case_remark view_notes(struct arena *arena, const struct case_view *view)
 {
     const struct case_note_view *items = view->notes.items;
     struct rpc_case_remark *rows = arena_alloc(arena, view->notes.count, sizeof *rows);
@@ -111,10 +111,11 @@ static struct codec_list view_notes(struct arena *arena, const struct case_view 
             .text = items[i].text.text,
         };
     }
-    return (struct codec_list){.items = rows, .count = view->notes.count};
+    return (union list_of_rpc_case_remark){.items = rows, .count = view->notes.count};
 }
 
-static struct codec_list view_activity(struct arena *arena, const struct case_view *view)
+static union list_of_rpc_case_activity view_activity(struct arena *arena,
+                                                     const struct case_view *view)
 {
     const struct case_activity *items = view->activity.items;
     struct rpc_case_activity *rows = arena_alloc(arena, view->activity.count, sizeof *rows);
@@ -127,11 +128,11 @@ static struct codec_list view_activity(struct arena *arena, const struct case_vi
             .detail = items[i].owner,
         };
     }
-    return (struct codec_list){.items = rows, .count = view->activity.count};
+    return (union list_of_rpc_case_activity){.items = rows, .count = view->activity.count};
 }
 
 static struct status view_related(struct call *call, const struct case_view *view,
-                                  struct codec_list *out)
+                                  union list_of_rpc_case_relative *out)
 {
     struct codec_list related;
     struct status status =
@@ -148,7 +149,7 @@ static struct status view_related(struct call *call, const struct case_view *vie
             .value = items[i].value,
         };
     }
-    *out = (struct codec_list){.items = rows, .count = related.count};
+    *out = (union list_of_rpc_case_relative){.items = rows, .count = related.count};
     return OK;
 }
 
@@ -158,7 +159,6 @@ static struct status view_related(struct call *call, const struct case_view *vie
 static struct slice view_investigation(struct call *call, const struct case_view *view,
                                        enum region region)
 {
-    const struct case_observable *items = view->observables.items;
     struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
     const char *portal = region_portal(region, call->daemon->config.portal_url);
     struct slice url = {0};
@@ -171,7 +171,7 @@ static struct slice view_investigation(struct call *call, const struct case_view
     const struct withheld withheld = {.omitted = withheld_view_omitted(call)};
     size_t count = 0;
     for (size_t i = 0; i < view->observables.count; i++) {
-        const struct observable *one = &items[i].observable;
+        const struct observable *one = &view->observables.items[i].observable;
         if (withheld_by(&withheld, one->type, one->value) == 0) {
             all[count++] = (struct investigated){one->type, one->value};
         }

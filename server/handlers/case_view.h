@@ -24,7 +24,7 @@ MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case
  * struct observable. The next two make a command; `subject` and `wave` may be empty. The last proposes such a command,
  * and answers with struct rpc_case_change. */
 MUST_USE struct status case_check(struct call *call, const struct rpc_case_new *params,
-                                  struct codec_list *out);
+                                  union list_of_observable *out);
 MUST_USE struct status case_make_opening(struct call *call, struct rpc_case_new params,
                                          struct slice subject, struct slice wave,
                                          struct command *out);

@@ -55,7 +55,7 @@ static bool is_of_plan(struct store *store, uint64_t id, const struct rpc_wave_p
 struct slice contained_find_of_plan(struct call *call, const struct rpc_wave_plan *plan)
 {
     const struct case_filter filter = {.count_max = RECENT_CASES_MAX};
-    struct codec_list cases = {0};
+    union list_of_case_brief cases = {0};
     bool more;
     if (plan->wave.at_ms == 0 ||
         failed(store_cases(call->daemon->store, &call->arena, &filter, &cases, &more))) {
@@ -84,7 +84,7 @@ static bool is_done_at(const struct action_view *action, struct slice gateway)
     return false;
 }
 
-static const struct action_view *find_first(struct codec_list actions,
+static const struct action_view *find_first(union list_of_action_view actions,
                                             const struct record_observable *term)
 {
     const struct action_view *all = actions.items;
@@ -97,8 +97,8 @@ static const struct action_view *find_first(struct codec_list actions,
     return NULL;
 }
 
-void contained_mark_block(struct arena *arena, struct codec_list actions,
-                          struct codec_list gateways, const struct record_observable *term,
+void contained_mark_block(struct arena *arena, union list_of_action_view actions,
+                          union codec_texts gateways, const struct record_observable *term,
                           struct rpc_wave_block *block)
 {
     const struct action_view *action = find_first(actions, term);
@@ -113,7 +113,7 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
         return;
     }
     for (size_t i = 0; i < gateways.count; i++) {
-        if (!is_done_at(action, ((const struct slice *)gateways.items)[i])) {
+        if (!is_done_at(action, gateways.items[i])) {
             return;
         }
     }

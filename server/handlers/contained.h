@@ -7,6 +7,7 @@
 #define SERVER_CONTAINED_H
 
 #include "protocol/wave.h"
+#include "store/schema/actions.h"
 
 struct call;
 
@@ -19,8 +20,8 @@ struct slice contained_find_of_plan(struct call *call, const struct rpc_wave_pla
 
 /* Untick the block if the newest of `actions` about its value has listed it at all `gateways`, or is a removal
  * by hand. The actions are those of store_actions(), so a block that is older than those is offered again. */
-void contained_mark_block(struct arena *arena, struct codec_list actions,
-                          struct codec_list gateways, const struct record_observable *term,
+void contained_mark_block(struct arena *arena, union list_of_action_view actions,
+                          union codec_texts gateways, const struct record_observable *term,
                           struct rpc_wave_block *block);
 
 #endif

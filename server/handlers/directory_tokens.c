@@ -65,7 +65,7 @@ static struct status look_up(struct directory_tokens *tokens, struct codec_list 
 static struct status begin(struct chore *chore, uint64_t now_ms)
 {
     struct directory_tokens *tokens = chore->owner;
-    struct codec_list list;
+    union list_of_api_token_view list;
     const struct status status = store_api_tokens(chore->daemon->store, &chore->arena, &list);
     if (failed(status)) {
         return status;

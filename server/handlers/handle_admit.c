@@ -51,7 +51,7 @@ static void add_member(struct join_token *token, struct slice address, struct sl
 static struct status add_members(struct call *call, struct join_token *token)
 {
     struct daemon *daemon = call->daemon;
-    struct codec_list members;
+    union list_of_member members;
     const struct status status = store_members(daemon->store, &call->arena, &members);
     if (failed(status)) {
         return status;
@@ -155,7 +155,7 @@ static const char *token_state_name(const struct join_token_view *token, uint64_
 struct status handle_token_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
-    struct codec_list tokens;
+    union list_of_join_token_view tokens;
     struct status status = store_join_tokens(call->daemon->store, &call->arena, &tokens);
     if (failed(status)) {
         return status;
@@ -201,7 +201,7 @@ struct admit_state {
     struct admission admission;
     struct admission_look look;
     struct join_obstacles obstacles;
-    struct codec_list leftovers;
+    union list_of_registration_leftover leftovers;
     bool surveys_all; /* The joiner knows of a registered appliance. */
 };
 
@@ -245,7 +245,7 @@ static bool is_cloud_unused(struct call *call)
 {
     struct store *store = call->daemon->store;
     struct registration_view registration;
-    struct codec_list clients;
+    union list_of_credential_view clients;
     return call->daemon->config.visibility_url[0] == '\0' &&
            !failed(store_registration(store, &call->arena, &registration)) &&
            registration.region.size == 0 &&
@@ -275,7 +275,7 @@ static struct status reply_admitted(struct call *call, bool with_secrets)
     admitted.cluster_name = cluster.name;
     admitted.appliance_check = state->look.words;
     admitted.cloud_check =
-        slice_of(is_cloud_unused(call) ? "unused" : cloud_check_name(state->cloud));
+        slice_of(is_cloud_unused(call) ? JOIN_CLOUD_CHECK_UNUSED : cloud_check_name(state->cloud));
     if (with_secrets && keyring_find(&identity->keys, cluster.key_epoch).size == 0) {
         return fail_as(STATUS_UNREACHABLE, CODED_CLUSTER_KEY_MISSING());
     }

@@ -35,7 +35,7 @@ static bool is_withdrawn(struct call *call, const struct alert_view *alert)
 }
 
 static void note_withdrawn(struct call *call, const struct alert_view *const *alerts, size_t count,
-                           struct codec_list *notes)
+                           union list_of_rpc_note *notes)
 {
     struct buffer named = {0};
     for (size_t i = 0; i < count; i++) {
@@ -53,7 +53,7 @@ static void note_withdrawn(struct call *call, const struct alert_view *const *al
 }
 
 static void note_guesses(struct call *call, const struct alert_view *const *alerts, size_t count,
-                         struct codec_list *notes)
+                         union list_of_rpc_note *notes)
 {
     struct buffer named = {0};
     size_t named_count = 0;
@@ -73,7 +73,7 @@ static void note_guesses(struct call *call, const struct alert_view *const *aler
 }
 
 static void note_shared(struct call *call, const struct alert_view *const *alerts, size_t count,
-                        struct codec_list *notes)
+                        union list_of_rpc_note *notes)
 {
     struct buffer named = {0};
     for (size_t i = 0; i < count; i++) {
@@ -127,7 +127,7 @@ static struct status reply_alerts(struct call *call, const struct alert_page *pa
     }
     struct rpc_alerts *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_alerts){
-        .alerts = {rows, count},
+        .alerts = {.items = rows, .count = count},
         .next = page->next,
         .open = counters.open,
         .dropped = counters.dropped,
@@ -142,7 +142,7 @@ static struct status reply_alerts(struct call *call, const struct alert_page *pa
 
 struct status handle_alert_list(struct call *call, const struct rpc_alert_query *in)
 {
-    struct codec_list all;
+    union list_of_alert_view all;
     struct alert_page page;
     struct status status = store_alerts(call->daemon->store, &call->arena, &all);
     if (!failed(status)) {

@@ -5,24 +5,25 @@
  */
 #include <openssl/sha.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "base/units.h"
 #include "catalogue/access.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 #include "store/command.h"
 #include "store/web_access.h"
 
-#define DAY_MS UINT64_C(86400000)
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 _Static_assert(STORE_API_TOKENS_MAX <= RPC_LIST_MAX, "one answer lists them all");
 
-static bool has_token(struct codec_list tokens, struct slice name)
+static bool has_token(union list_of_api_token_view tokens, struct slice name)
 {
     const struct api_token_view *all = tokens.items;
     for (size_t i = 0; i < tokens.count; i++) {
@@ -37,7 +38,7 @@ static struct status parse_role(struct slice name, uint64_t *out)
 {
     static const enum role roles[] = {ROLE_MONITOR, ROLE_HELPDESK, ROLE_VIEWER, ROLE_OPERATOR,
                                       ROLE_ADMIN};
-    for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+    for (size_t i = 0; i < COUNT(roles); i++) {
         if (slice_equal(name, slice_of(rpc_role_name((enum rpc_role)roles[i])))) {
             *out = roles[i];
             return OK;
@@ -49,7 +50,7 @@ static struct status parse_role(struct slice name, uint64_t *out)
 static struct status check_name(struct call *call, struct slice name)
 {
     char text[RPC_NAME_SIZE_MAX + 1];
-    struct codec_list tokens;
+    union list_of_api_token_view tokens;
     if (name.size == 0 || !slice_to_text(name, text, sizeof text) ||
         text[strspn(text, NAME_CHARACTERS)] != '\0') {
         return fail_as(STATUS_INVALID, CODED_API_TOKEN_NAME());
@@ -116,7 +117,7 @@ struct status handle_api_token_create(struct call *call, const struct rpc_api_to
 struct status handle_api_token_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
-    struct codec_list tokens = {0};
+    union list_of_api_token_view tokens = {0};
     const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
     if (failed(status)) {
         return status;
@@ -135,7 +136,7 @@ struct status handle_api_token_list(struct call *call, const struct rpc_empty *i
         };
     }
     const struct rpc_api_tokens view = {
-        .tokens = {rows, tokens.count},
+        .tokens = {.items = rows, .count = tokens.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
     return call_reply(call, &view);
@@ -143,7 +144,7 @@ struct status handle_api_token_list(struct call *call, const struct rpc_empty *i
 
 struct status handle_api_token_revoke(struct call *call, const struct rpc_name *in)
 {
-    struct codec_list tokens;
+    union list_of_api_token_view tokens;
     struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
     if (!failed(status) && !has_token(tokens, in->name)) {
         status = fail_as(STATUS_NOT_FOUND, CODED_API_TOKEN_UNKNOWN());

@@ -18,7 +18,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
-#include "protocol/archiving.h"
+#include "protocol/schema/archive.h"
 #include "search/reads.h"
 #include "store/command.h"
 
@@ -103,7 +103,7 @@ struct trial {
     struct archive_link *link;
     /* The archive's row when the trial began, and what a census made of its ledger. */
     struct archive_view view;
-    struct codec_list months;
+    union list_of_archive_month months;
     char instance[STORE_ID_SIZE_MAX + 1];
     uint64_t claim;
     struct archive_origin origin;

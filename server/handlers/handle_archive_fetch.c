@@ -12,7 +12,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/archiving.h"
+#include "protocol/schema/archive.h"
 #include "search/reads.h"
 #include "store/archive.h"
 
@@ -49,7 +49,7 @@ static size_t size_of(const struct archive_hit *hit)
 static struct status add_revisions(struct fetch *fetch, const struct archive_hit *hit)
 {
     const struct record_view *revisions = hit->revisions.items;
-    struct codec_list *records = &fetch->page.records;
+    struct codec_list *records = &fetch->page.records.any;
     struct status status = OK;
     for (size_t i = 0; i < hit->revisions.count && !failed(status); i++) {
         status = records->count == RPC_RECORDS_MAX

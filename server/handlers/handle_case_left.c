@@ -101,7 +101,7 @@ static struct status read_left(struct read_job *read)
     struct report *report = &job->report;
     struct case_campaign campaign;
     struct case_remains remains = {.is_complete = true};
-    struct codec_list ticks = {0};
+    union list_of_case_tick_view ticks = {0};
     arena_release(&report->arena);
     report->end_at_ms = number_min(job->end_at_ms, clock_monotonic_ms() + REPORT_MS_MAX);
     report->status = store_case_ticks(report->store, &report->arena, job->view.id, &ticks);

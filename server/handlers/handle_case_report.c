@@ -77,14 +77,13 @@ static bool has_sender(const struct rpc_wave_message *message, struct slice send
 /* The index of the wave's message that the action is about. */
 static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_answer *action)
 {
-    const struct rpc_wave_message *messages = wave->messages.items;
     /* Then the action has the management appliance's name, not the gateway's. */
     const bool is_central = action->gateway.size > 0;
     bool may_be_member = action->mid == 0 || wave->messages.count < wave->message_count;
     size_t found = 0;
     size_t count = 0;
     for (size_t i = 0; i < wave->messages.count; i++) {
-        const struct rpc_wave_message *one = &messages[i];
+        const struct rpc_wave_message *one = &wave->messages.items[i];
         may_be_member |= one->mid == action->mid;
         if (one->mid == action->mid && has_sender(one, action->value) &&
             (is_central || slice_equal(one->appliance, action->module))) {
@@ -108,8 +107,8 @@ static uint64_t mark_gone(struct rpc_case_wave *view)
     uint64_t exits[WAVE_MESSAGES_MAX] = {0};
     uint64_t gone = 0;
     for (size_t i = 0; i < view->actions.count; i++) {
-        const bool is_done =
-            is_about_message(&actions[i]) && slice_equal(actions[i].state, slice_of("done"));
+        const bool is_done = is_about_message(&actions[i]) &&
+                             slice_equal(actions[i].state, slice_of(ACTION_STATE_DONE));
         const size_t at = is_done ? find_message(&view->wave, &actions[i]) : MESSAGE_OTHER;
         gone += at == MESSAGE_UNKNOWN;
         if (at >= MESSAGE_OTHER) {
@@ -141,12 +140,12 @@ static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_piv
 static struct status add_unfiled(struct call *call, struct rpc_case_wave *view)
 {
     struct rpc_pivot_answer *rows = view->actions.items;
-    struct codec_list recent = {0};
+    union list_of_action_view recent = {0};
     const struct status status =
         store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &recent);
     for (size_t i = 0; i < recent.count && !failed(status); i++) {
         struct rpc_pivot_answer *row = &rows[view->actions.count];
-        *row = action_show(&call->arena, (const struct action_view *)recent.items + i);
+        *row = action_show(&call->arena, recent.items + i);
         view->actions.count += is_about_message(row) && row->at_ms >= view->wave.at_ms &&
                                find_message(&view->wave, row) < MESSAGE_OTHER &&
                                !is_among(row, rows, view->actions.count);
@@ -158,7 +157,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
                                   struct rpc_case_wave *view)
 {
     struct rpc_pivot_answers history = {0};
-    struct codec_list filed = {0};
+    union list_of_action_view filed = {0};
     struct status status =
         action_history(call, (struct rpc_pivot_history){.casebook = name}, &history);
     if (!failed(status)) {
@@ -175,7 +174,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     }
     const struct rpc_pivot_answer *found = history.actions.items;
     size_t shared_count = 0;
-    view->actions = (struct codec_list){rows, filed.count};
+    view->actions = (union list_of_rpc_pivot_answer){.items = rows, .count = filed.count};
     for (size_t i = 0; i < history.actions.count; i++) {
         if (is_among(&found[i], rows, filed.count)) {
             shared_count++;
@@ -204,8 +203,8 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     }
     if (!failed(status) && stored.size > 0) {
         status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
-        out->wave.harmful = out->wave.harmless = (struct codec_list){0};
-        out->wave.more_searches = out->wave.sites = (struct codec_list){0};
+        out->wave.harmful = out->wave.harmless = (union codec_texts){0};
+        out->wave.more_searches = out->wave.sites = (union codec_texts){0};
         out->wave.sequence = 0;
         out->wave.is_of_search = false;
     }
@@ -248,7 +247,8 @@ static struct status write_report(struct call *call, struct rpc_case_left *left)
         return status;
     }
     case_markdown(&casebook, &kept, left, clock_now_ms(),
-                  slice_equal(in->language, slice_of("ja")) ? LANGUAGE_JAPANESE : LANGUAGE_ENGLISH,
+                  slice_equal(in->language, slice_of(LANGUAGE_JA)) ? LANGUAGE_JAPANESE
+                                                                   : LANGUAGE_ENGLISH,
                   &text);
     status = call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
     buffer_release(&text);
@@ -257,8 +257,8 @@ static struct status write_report(struct call *call, struct rpc_case_left *left)
 
 struct status handle_case_report(struct call *call, const struct rpc_case_report_query *in)
 {
-    if (in->language.size > 0 && !slice_equal(in->language, slice_of("ja")) &&
-        !slice_equal(in->language, slice_of("en"))) {
+    if (in->language.size > 0 && !slice_equal(in->language, slice_of(LANGUAGE_JA)) &&
+        !slice_equal(in->language, slice_of(LANGUAGE_EN))) {
         return fail_as(STATUS_INVALID, CODED_CASE_LANGUAGE_UNKNOWN());
     }
     uint64_t id = 0;

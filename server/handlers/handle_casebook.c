@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "case_view.h"
@@ -87,16 +88,16 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     return OK;
 }
 
-static struct status take_observables(struct call *call, const struct codec_list *given,
-                                      struct codec_list *out)
+static struct status take_observables(struct call *call,
+                                      const union list_of_record_observable *given,
+                                      union list_of_observable *out)
 {
-    const struct record_observable *items = given->items;
     struct observable *taken = arena_alloc(&call->arena, given->count, sizeof *taken);
     struct status status = OK;
     for (size_t i = 0; i < given->count && !failed(status); i++) {
-        status = take_observable(&call->arena, &items[i], &taken[i]);
+        status = take_observable(&call->arena, &given->items[i], &taken[i]);
     }
-    *out = (struct codec_list){.items = taken, .count = given->count};
+    *out = (union list_of_observable){.items = taken, .count = given->count};
     return status;
 }
 
@@ -150,7 +151,7 @@ static struct slice wanted_text(struct slice text, char room[RECORD_KEY_SIZE_MAX
     static const enum record_key_kind tries[] = {RECORD_KEY_IP, RECORD_KEY_SHA256, RECORD_KEY_URL,
                                                  RECORD_KEY_DOMAIN};
     struct slice value;
-    for (size_t i = 0; i < sizeof tries / sizeof tries[0]; i++) {
+    for (size_t i = 0; i < COUNT(tries); i++) {
         if (record_key_normalise(tries[i], text, room, &value)) {
             return value;
         }
@@ -186,7 +187,7 @@ static void add_other_forms(struct arena *arena, struct slice text, struct case_
 static struct status list_cases(struct call *call, const struct rpc_case_query *query,
                                 struct rpc_cases *out)
 {
-    struct codec_list found;
+    union list_of_case_brief found;
     struct codec_list holders;
     char room[RECORD_KEY_SIZE_MAX + 1];
     uint64_t after = 0;
@@ -206,9 +207,9 @@ static struct status list_cases(struct call *call, const struct rpc_case_query *
     }
     struct rpc_case_brief *rows = arena_alloc(&call->arena, found.count, sizeof *rows);
     for (size_t i = 0; i < found.count; i++) {
-        rows[i] = view_brief(call, (const struct case_brief *)found.items + i, &holders);
+        rows[i] = view_brief(call, found.items + i, &holders);
     }
-    out->cases = (struct codec_list){.items = rows, .count = found.count};
+    out->cases = (union list_of_rpc_case_brief){.items = rows, .count = found.count};
     return status;
 }
 
@@ -313,13 +314,14 @@ struct status handle_case_new(struct call *call, const struct rpc_case_new *in)
 }
 
 struct status case_check(struct call *call, const struct rpc_case_new *params,
-                         struct codec_list *out)
+                         union list_of_observable *out)
 {
     const struct status status = check_text("the title", params->title, TITLE_UNITS_MAX);
     return failed(status) ? status : take_observables(call, &params->observables, out);
 }
 
-static void use_form_of(const struct rpc_case_observable *stored, struct codec_list *observables)
+static void use_form_of(const struct rpc_case_observable *stored,
+                        union list_of_observable *observables)
 {
     struct observable *taken = observables->items;
     const struct observable_row *kind = observable_row_find(stored->type);
@@ -336,13 +338,13 @@ static void use_form_of(const struct rpc_case_observable *stored, struct codec_l
 
 /* Where the case holds a value in another form, of an earlier release or from the cloud, name it
  * by that form: otherwise it would be added twice, or not be dropped. */
-static struct status match_stored(struct call *call, uint64_t id, struct codec_list *observables)
+static struct status match_stored(struct call *call, uint64_t id,
+                                  union list_of_observable *observables)
 {
     struct rpc_case casebook;
     struct status status = case_view(call, id, &casebook);
     for (size_t i = 0; !failed(status) && i < casebook.observables.count; i++) {
-        use_form_of((const struct rpc_case_observable *)casebook.observables.items + i,
-                    observables);
+        use_form_of(casebook.observables.items + i, observables);
     }
     /* The state refuses a change of a case that is gone. */
     return status.code == STATUS_NO_MEMORY ? status : OK;
@@ -377,12 +379,13 @@ static bool case_has(const struct rpc_case *casebook, const struct record_observ
 
 /* Whatever a case shows can be dropped as it is shown. Somebody may have added it in Cisco XDR with
  * a type that muster does not know, such as "amp_computer_guid", or with a malformed value. */
-static struct status take_dropped(struct call *call, uint64_t id, const struct codec_list *given,
-                                  struct codec_list *out)
+static struct status take_dropped(struct call *call, uint64_t id,
+                                  const union list_of_record_observable *given,
+                                  union list_of_observable *out)
 {
     const struct record_observable *items = given->items;
     struct observable *taken = arena_alloc(&call->arena, given->count, sizeof *taken);
-    *out = (struct codec_list){.items = taken, .count = given->count};
+    *out = (union list_of_observable){.items = taken, .count = given->count};
     struct rpc_case casebook = {0};
     struct status status = case_view(call, id, &casebook);
     /* The state refuses a change of a case that is gone. */
@@ -393,7 +396,7 @@ static struct status take_dropped(struct call *call, uint64_t id, const struct c
         }
     }
     for (size_t i = 0; i < casebook.observables.count && !failed(status); i++) {
-        use_form_of((const struct rpc_case_observable *)casebook.observables.items + i, out);
+        use_form_of(casebook.observables.items + i, out);
     }
     for (size_t i = 0; i < given->count; i++) {
         if (taken[i].type.size == 0) {
@@ -403,8 +406,9 @@ static struct status take_dropped(struct call *call, uint64_t id, const struct c
     return status;
 }
 
-static struct status take_added(struct call *call, uint64_t id, const struct codec_list *given,
-                                struct codec_list *out)
+static struct status take_added(struct call *call, uint64_t id,
+                                const union list_of_record_observable *given,
+                                union list_of_observable *out)
 {
     const struct status status = take_observables(call, given, out);
     return failed(status) ? status : match_stored(call, id, out);
@@ -414,7 +418,7 @@ static struct status take_added(struct call *call, uint64_t id, const struct cod
 static struct status change_observables(struct call *call, const struct rpc_case_observables *in,
                                         enum command_type type)
 {
-    struct codec_list observables = {0};
+    union list_of_observable observables = {0};
     uint64_t id = 0;
     struct status status = find_to_change(call, in->casebook, &id);
     if (!failed(status) && in->observables.count == 0) {

@@ -5,6 +5,7 @@
  */
 #include "base/clock.h"
 #include "base/hex.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "cluster/renewal.h"
 #include "handlers.h"
@@ -13,8 +14,6 @@
 #include "store/command.h"
 #include "store/tenant.h"
 #include "store/web_access.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 struct list {
     struct arena *arena;
@@ -44,7 +43,8 @@ static void add(struct list *list, struct rpc_certificate row, bool removed)
 {
     uint64_t now_ms = clock_now_ms();
     row.days_left = row.not_after_ms > now_ms ? (row.not_after_ms - now_ms) / DAY_MS : 0;
-    row.state = slice_of(removed ? "removed" : state_name(row.not_after_ms, now_ms));
+    row.state =
+        slice_of(removed ? CERTIFICATE_STATE_REMOVED : state_name(row.not_after_ms, now_ms));
     list->rows[list->count++] = row;
 }
 
@@ -63,7 +63,8 @@ static void add_pem(struct list *list, const char *kind, struct slice name, stru
 }
 
 static void list_all(struct list *list, const struct cluster_view *cluster,
-                     const struct codec_list *members, const struct codec_list *operators)
+                     const union list_of_member *members,
+                     const union list_of_operator_view *operators)
 {
     const struct member *member = members->items;
     const struct operator_view *row = operators->items;
@@ -77,7 +78,7 @@ static void list_all(struct list *list, const struct cluster_view *cluster,
             continue;
         }
         const struct rpc_certificate known = {
-            .kind = slice_of("operator"),
+            .kind = slice_of(CERTIFICATE_KIND_OPERATOR),
             .name = row[i].name,
             .not_before_ms = row[i].put_at_ms,
             .not_after_ms = row[i].not_after_ms,
@@ -92,8 +93,8 @@ struct status handle_cluster_certificates(struct call *call, const struct rpc_em
     (void)in;
     struct store *store = call->daemon->store;
     struct cluster_view cluster;
-    struct codec_list members = {0};
-    struct codec_list operators = {0};
+    union list_of_member members = {0};
+    union list_of_operator_view operators = {0};
     struct codec_list web = {0};
     struct tenant_view tenant = {0};
     struct list list = {.arena = &call->arena};

@@ -61,7 +61,7 @@ struct status handle_cluster_standing(struct call *call, const struct rpc_node_i
         return status;
     }
     struct rpc_standing answer = {
-        .standing = slice_of(failed(status) ? "none" : standing_name(member.standing)),
+        .standing = slice_of(failed(status) ? KNOWN_STANDING_NONE : standing_name(member.standing)),
     };
     struct cluster_view cluster = {0};
     if (!failed(store_cluster(call->daemon->store, &call->arena, &cluster))) {
@@ -155,7 +155,7 @@ static struct status again_if_busy(struct status status)
 static struct status on_removed(struct call *call)
 {
     struct store *store = call->daemon->store;
-    struct codec_list credentials = {0};
+    union list_of_credential_view credentials = {0};
     const struct rpc_remove *in = call->in;
     fault_step(FAULT_REMOVE_APPLIED);
     bool knew =
@@ -224,7 +224,7 @@ static bool is_heard(const struct call *call, uint64_t node_id)
 static const struct member *find_heir(struct call *call, uint64_t machine_id)
 {
     const struct daemon *daemon = call->daemon;
-    struct codec_list members;
+    union list_of_member members;
     const struct member *heir = NULL;
     if (failed(store_members(daemon->store, &call->arena, &members))) {
         return NULL;
@@ -335,7 +335,7 @@ static void on_handed_over(struct membership_change *change, struct status statu
 
 static bool has_other_members(struct call *call, uint64_t node_id)
 {
-    struct codec_list members;
+    union list_of_member members;
     if (failed(store_members(call->daemon->store, &call->arena, &members))) {
         return false;
     }

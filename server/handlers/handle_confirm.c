@@ -199,17 +199,17 @@ struct status handle_case_confirm(struct call *call, const struct rpc_confirmati
     /* Mail that has come since the plan stays out of the case. */
     state->query.search.until_ms = in->plan.until_ms;
     state->query.request_id = in->request_id;
-    state->query.left = decision.left.any;
+    state->query.left = decision.left;
     state->query.has_left = true;
-    state->query.groups = decision.group_ids.any;
-    state->query.releases = slice_equal(in->choice.held, slice_of("release"));
+    state->query.groups = decision.group_ids;
+    state->query.releases = slice_equal(in->choice.held, slice_of(HELD_CHOICE_RELEASE));
     state->removal_count = decision.removal_count;
     if (decision.items.count + decision.removal_count == 0) {
         return read_campaign(call);
     }
     state->items = (struct batch_request){
         .request.reply = reply_stored,
-        .in = {.items = decision.items.any, .reason = in->reason, .request_id = in->request_id},
+        .in = {.items = decision.items, .reason = in->reason, .request_id = in->request_id},
         .may_delete = true,
         .checked = read_campaign};
     return decision.items.count > 0 ? batch_request_begin(call) : begin_removal(call);

@@ -10,6 +10,7 @@
 
 #include "action_request.h"
 #include "alert_closing.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -57,11 +58,11 @@ struct containing {
     /* With the observables that the case gets. */
     struct rpc_case_new opening;
     /* The same in their one form: struct observable. */
-    struct codec_list observables;
+    union list_of_observable observables;
     /* With the query's `of_case`: the wave that this case keeps. */
     struct rpc_wave kept;
-    struct codec_list entries; /* struct appliance_entry */
-    struct codec_list held;    /* struct held_message */
+    union list_of_appliance_entry entries;
+    struct codec_list held; /* struct held_message */
     /* So many of `held` are in the wave. Those of nearby mail follow. */
     size_t held_in_wave;
     struct rpc_wave_plan plan;
@@ -85,14 +86,14 @@ struct wave_job {
     /* Of the wave's own period: the block list also reads earlier mail. */
     struct rpc_deleted deleted;
     struct rpc_freshness freshness;
-    struct codec_list groups;
+    union list_of_rpc_wave_group groups;
     struct wave_blocks offer;
     struct rpc_plan_mailboxes mailboxes;
     struct wave_removal removal;
     /* For case.contain: wave_case_list_chosen(). */
-    struct codec_list chosen;
+    union codec_texts chosen;
     /* For case.contain of a search, texts: what its mail links to. */
-    struct codec_list sites;
+    union codec_texts sites;
     /* That the campaign has already, or 0. */
     uint64_t casebook;
 };
@@ -186,10 +187,9 @@ static bool quotes(struct slice title, struct slice subject)
 /* A client may send the plan's title back, and more mail may have come since. */
 static bool quotes_wave(struct slice title, const struct rpc_wave *wave)
 {
-    const struct rpc_wave_message *messages = wave->messages.items;
     bool found = false;
     for (size_t i = 0; i < wave->messages.count && !found; i++) {
-        found = quotes(title, messages[i].subject);
+        found = quotes(title, wave->messages.items[i].subject);
     }
     return found;
 }
@@ -292,7 +292,7 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
     return status;
 }
 
-static struct status open_case(struct call *call, struct rpc_wave *wave, struct codec_list chosen)
+static struct status open_case(struct call *call, struct rpc_wave *wave, union codec_texts chosen)
 {
     const struct containing *containing = call->state;
     struct rpc_case_new opening = containing->opening;
@@ -302,7 +302,7 @@ static struct status open_case(struct call *call, struct rpc_wave *wave, struct 
     wave->has_left = containing->query.has_left;
     *(containing->query.releases ? &wave->harmless : &wave->harmful) = chosen;
     for (size_t i = 0; i < wave->messages.count; i++) {
-        name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
+        name_gateway(containing, wave->messages.items + i);
     }
     if (containing->query.casebook.size > 0) {
         return add_to_case(call, wave);
@@ -321,10 +321,10 @@ static struct status open_case(struct call *call, struct rpc_wave *wave, struct 
 
 /* ---- case.plan ---- */
 
-static void find_first_exit(struct rpc_wave_group *group, struct codec_list copies)
+static void find_first_exit(struct rpc_wave_group *group, union list_of_rpc_held_copy copies)
 {
     for (size_t i = 0; i < copies.count; i++) {
-        const struct rpc_held_copy *copy = (const struct rpc_held_copy *)copies.items + i;
+        const struct rpc_held_copy *copy = copies.items + i;
         if (slice_equal(copy->group, group->id) && copy->exit_ms != 0 &&
             (group->exit_ms == 0 || copy->exit_ms < group->exit_ms)) {
             group->exit_ms = copy->exit_ms;
@@ -333,7 +333,7 @@ static void find_first_exit(struct rpc_wave_group *group, struct codec_list copi
     }
 }
 
-static void on_nearby_copies(struct call *call, struct codec_list copies)
+static void on_nearby_copies(struct call *call, union list_of_rpc_held_copy copies)
 {
     struct rpc_wave_plan *plan = &((struct containing *)call->state)->plan;
     struct rpc_wave_group *groups = plan->groups.items;
@@ -349,14 +349,14 @@ static void on_nearby_copies(struct call *call, struct codec_list copies)
 }
 
 /* Nearby mail is looked up apart. Otherwise a copy with a twin outside the wave would no longer be unsure. */
-static void on_copies(struct call *call, struct codec_list copies)
+static void on_copies(struct call *call, union list_of_rpc_held_copy copies)
 {
     struct containing *containing = call->state;
     struct held_message *held = containing->held.items;
     const size_t nearby_count = containing->held.count - containing->held_in_wave;
     containing->plan.copies = copies;
     if (nearby_count == 0) {
-        on_nearby_copies(call, (struct codec_list){0});
+        on_nearby_copies(call, (union list_of_rpc_held_copy){0});
     } else {
         held_copies_find(call, (struct codec_list){held + containing->held_in_wave, nearby_count},
                          on_nearby_copies);
@@ -393,7 +393,7 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
 {
     struct containing *containing = call->state;
     struct rpc_wave_block *blocks = containing->plan.blocks.items;
-    struct codec_list actions = {0};
+    union list_of_action_view actions = {0};
     const struct status read =
         store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
     if (failed(read)) {
@@ -425,30 +425,30 @@ struct holding {
     bool is_full;
 };
 
-static struct codec_list copy_texts(struct holding *holding, struct codec_list texts)
+static union codec_texts copy_texts(struct holding *holding, union codec_texts texts)
 {
     struct slice *copies = arena_alloc(holding->arena, texts.count, sizeof *copies);
     for (size_t i = 0; i < texts.count; i++) {
-        copies[i] = arena_copy(holding->arena, ((const struct slice *)texts.items)[i]);
+        copies[i] = arena_copy(holding->arena, texts.items[i]);
     }
-    return (struct codec_list){copies, texts.count};
+    return (union codec_texts){.items = copies, .count = texts.count};
 }
 
-static struct codec_list copy_examples(struct holding *holding, struct codec_list texts)
+static union codec_texts copy_examples(struct holding *holding, union codec_texts texts)
 {
     struct slice examples[WAVE_EXAMPLES_MAX] = {0};
     size_t count = 0;
     for (; count < texts.count && count < WAVE_EXAMPLES_MAX; count++) {
-        examples[count] = slice_cut(((const struct slice *)texts.items)[count], EXAMPLE_SIZE_MAX);
+        examples[count] = slice_cut(texts.items[count], EXAMPLE_SIZE_MAX);
     }
-    return copy_texts(holding, (struct codec_list){examples, count});
+    return copy_texts(holding, (union codec_texts){.items = examples, .count = count});
 }
 
-static size_t measure(struct codec_list texts)
+static size_t measure(union codec_texts texts)
 {
     size_t size = 0;
     for (size_t i = 0; i < texts.count; i++) {
-        size += ((const struct slice *)texts.items)[i].size;
+        size += texts.items[i].size;
     }
     return size;
 }
@@ -467,7 +467,7 @@ static void respell(struct holding *holding, struct held_message *held)
             name[i - 1] = (char)tolower((unsigned char)name[i - 1]);
         }
     }
-    for (size_t i = 0; i < sizeof built_in / sizeof built_in[0]; i++) {
+    for (size_t i = 0; i < COUNT(built_in); i++) {
         if (strcmp(name, built_in[i]) == 0) {
             held->quarantine = slice_of(built_in[i]);
         }
@@ -485,7 +485,7 @@ static size_t measure_copy(const struct held_message *held)
 }
 
 /* The spam quarantine may keep a copy for each recipient; the others keep the message. */
-static void add_held(struct holding *holding, struct held_message held, struct codec_list names)
+static void add_held(struct holding *holding, struct held_message held, union codec_texts names)
 {
     struct containing *containing = holding->containing;
     struct held_message *all = containing->held.items;
@@ -589,7 +589,7 @@ static void list_held(struct call *call, const struct wave_reading *reading)
 static void list_gateways(struct call *call, struct containing *containing)
 {
     const struct appliance_entry *entries = containing->entries.items;
-    struct codec_list *out = &containing->plan.gateways;
+    union codec_texts *out = &containing->plan.gateways;
     struct slice *names = arena_alloc(&call->arena, containing->entries.count, sizeof *names);
     out->items = names;
     for (size_t i = 0; i < containing->entries.count; i++) {
@@ -626,7 +626,7 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     plan->wave = *wave;
     plan->wave.messages.count = 1;
     for (size_t i = 0; i < wave->lists.count; i++) {
-        ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
+        plan->wave.lists.items[i].rows.count = 0;
     }
     list_gateways(call, containing);
     if (failed(allowed)) {
@@ -703,7 +703,7 @@ static void find_sites(struct wave_job *job)
     wave.since_ms = job->containing->search.period.from_ms;
     case_campaign_init(&campaign, &(struct case_view){0}, &wave, &report->arena);
     report->end_at_ms = number_min(job->end_at_ms, clock_monotonic_ms() + REPORT_MS_MAX);
-    case_remains_read(report, &campaign, (struct codec_list){0}, &remains);
+    case_remains_read(report, &campaign, (union list_of_case_tick_view){0}, &remains);
     job->sites = case_remains_list_sites(&remains, &report->arena);
 }
 
@@ -750,9 +750,9 @@ static struct status explain_no_mail(const struct rpc_wave *wave, struct arena *
     if (!wave->complete) {
         return fail_as(STATUS_BUSY, CODED_CONTAIN_UNREAD());
     }
-    const struct codec_list notes = answer_gaps_notes(&wave->gaps, arena);
+    const union list_of_rpc_note notes = answer_gaps_notes(&wave->gaps, arena);
     if (notes.count > 0) {
-        const struct rpc_note *last = (const struct rpc_note *)notes.items + notes.count - 1;
+        const struct rpc_note *last = notes.items + notes.count - 1;
         const struct coded note = {last->code, last->values, last->text};
         return fail_as(STATUS_NOT_FOUND, CODED_CONTAIN_NO_MAIL_NOTED(&note));
     }

@@ -16,7 +16,8 @@
 #include "store/command.h"
 #include "store/seal.h"
 
-static struct codec_list view_features(struct call *call, const struct credential_view *credential)
+static union list_of_rpc_feature view_features(struct call *call,
+                                               const struct credential_view *credential)
 {
     struct rpc_feature *features = arena_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
     for (int feature = 0; feature < FEATURE_COUNT; feature++) {
@@ -29,7 +30,7 @@ static struct codec_list view_features(struct call *call, const struct credentia
             .missing = arena_copy(&call->arena, slice_of(missing)),
         };
     }
-    return (struct codec_list){.items = features, .count = FEATURE_COUNT};
+    return (union list_of_rpc_feature){.items = features, .count = FEATURE_COUNT};
 }
 
 static void view_credential(struct call *call, const struct credential_view *view,
@@ -58,7 +59,7 @@ static void view_credential(struct call *call, const struct credential_view *vie
 struct status handle_credentials_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
-    struct codec_list credentials;
+    union list_of_credential_view credentials;
     const struct status status = store_credentials(call->daemon->store, &call->arena, &credentials);
     if (failed(status)) {
         return status;

@@ -2,7 +2,7 @@
  * Handlers of delivery.* and release.*: all that the role helpdesk can learn of mail passes through this file.
  *
  * A search first looks up the addresses of its names. Its parsed keys are checked (protocol/delivery_query.h), and this
- * node asks records.search as a viewer. Of the answer only the fields of protocol/deliveries.h are copied. An
+ * node asks records.search as a viewer. Of the answer only the fields of deliveries.schema are copied. An
  * appliance's or a server's own words may quote a subject, a link or a file name, so only their status code is taken.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -10,6 +10,7 @@
 #include <ctype.h>
 
 #include "alerts/release_request.h"
+#include "base/array.h"
 #include "base/text.h"
 #include "case_view.h"
 #include "catalogue/containment.h"
@@ -26,12 +27,12 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_words.h"
-#include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
 #include "protocol/methods.h"
 #include "protocol/note_list.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
+#include "protocol/schema/deliveries.h"
 #include "protocol/search_terms.h"
 #include "reports/person_addresses.h"
 #include "reports/report_read.h"
@@ -55,7 +56,7 @@ struct inquiry {
     struct delivery_query query;
     struct rpc_delivery_name names[RPC_DELIVERY_WORDS_MAX];
     size_t name_count;
-    struct codec_list notes;
+    union list_of_rpc_note notes;
     /* A name is not known to mean one person, so no mail is shown. */
     bool needs_address;
 
@@ -88,7 +89,7 @@ static struct slice code_of(struct slice response)
     static const char *const forms[] = {"999 9.9.999", "999 9.9.99", "999 9.9.9", "9.9.999",
                                         "9.9.99",      "9.9.9",      "999"};
     const size_t at = response.size > 2 && memcmp(response.data, "('", 2) == 0 ? 2 : 0;
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; i < COUNT(forms); i++) {
         const size_t size = match_code(response, at, forms[i]);
         if (size > 0) {
             return (struct slice){(const char *)response.data + at, size};
@@ -104,8 +105,8 @@ static bool has_state(const struct record_result *result, enum delivery_state st
 
 static struct rpc_delivery_result result_of(const struct record_result *result)
 {
-    const bool is_named =
-        slice_is(result->cause, "filter") || slice_is(result->cause, "sender_group");
+    const bool is_named = slice_is(result->cause, RESULT_CAUSE_FILTER) ||
+                          slice_is(result->cause, RESULT_CAUSE_SENDER_GROUP);
     return (struct rpc_delivery_result){
         .disposition = result->disposition,
         .recipients = result->recipients,
@@ -141,9 +142,9 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
 static void join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,
                         struct arena *arena)
 {
-    const struct codec_list lists[] = {into->recipients, more->recipients};
+    const union codec_texts lists[] = {into->recipients, more->recipients};
     struct slice *all = arena_alloc(arena, lists[0].count + lists[1].count, sizeof *all);
-    into->recipients = (struct codec_list){.items = all};
+    into->recipients = (union codec_texts){.items = all};
     for (size_t list = 0; list < 2; list++) {
         for (size_t i = 0; i < lists[list].count; i++) {
             all[into->recipients.count++] = ((const struct slice *)lists[list].items)[i];
@@ -154,13 +155,13 @@ static void join_result(struct rpc_delivery_result *into, const struct rpc_deliv
 }
 
 /* Results that differ only in what is hidden become one. */
-static void copy_results(struct codec_list results, struct arena *arena, struct codec_list *out)
+static void copy_results(union list_of_record_result results, struct arena *arena,
+                         union list_of_rpc_delivery_result *out)
 {
     struct rpc_delivery_result *shown = arena_alloc(arena, results.count, sizeof *shown);
-    *out = (struct codec_list){.items = shown};
+    *out = (union list_of_rpc_delivery_result){.items = shown};
     for (size_t i = 0; i < results.count; i++) {
-        const struct rpc_delivery_result one =
-            result_of((const struct record_result *)results.items + i);
+        const struct rpc_delivery_result one = result_of(results.items + i);
         size_t at = 0;
         while (at < out->count && !is_same(&shown[at], &one)) {
             at++;
@@ -192,7 +193,7 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
         .at_ms = record->start_ms,
         .sender = record->sender,
         .from = record->from,
-        .recipients = record->recipients.any,
+        .recipients = record->recipients,
         .message_id = record->message_id,
         .serial = record->serial,
         .mid = record->mid,
@@ -205,11 +206,11 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
 }
 
 /* Programs of earlier releases read only the disposition, which then says too much. */
-static void note_unsure_holds(struct codec_list results, struct arena *arena,
-                              struct codec_list *notes)
+static void note_unsure_holds(union list_of_record_result results, struct arena *arena,
+                              union list_of_rpc_note *notes)
 {
     for (size_t i = 0; i < results.count; i++) {
-        const struct record_result *result = (const struct record_result *)results.items + i;
+        const struct record_result *result = results.items + i;
         if (has_state(result, DELIVERY_MAYBE_EXPIRED)) {
             note_list_add(notes, arena, CODED_HOLDS_MAYBE_EXPIRED(DELIVERY_HOLD_DAYS));
         } else if (has_state(result, DELIVERY_MAYBE_HELD)) {
@@ -235,7 +236,7 @@ static struct status reply(struct call *call, const void *result)
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
         .misdated = found->freshness.deleted.misdated,
         .notes = inquiry->notes,
-        .names = {inquiry->names, inquiry->name_count},
+        .names = {.items = inquiry->names, .count = inquiry->name_count},
     };
     for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
@@ -252,7 +253,8 @@ static struct status reply(struct call *call, const void *result)
             slice_equal(notes[i].code, slice_of(CODE_LOG_GAP)) ||
             slice_equal(notes[i].code, slice_of(CODE_LOG_SILENT)) ||
             slice_equal(notes[i].code, slice_of(CODE_MAIL_REFUSED))) {
-            note_list_merge(&view.notes, &call->arena, (struct codec_list){&notes[i], 1});
+            note_list_merge(&view.notes, &call->arena,
+                            (union list_of_rpc_note){.items = &notes[i], .count = 1});
         } else if (slice_is(notes[i].code, CODE_FROM_DOMAIN_ONLY)) {
             note_list_add(&view.notes, &call->arena, CODED_SENDER_DOMAIN_ONLY());
         }
@@ -276,7 +278,7 @@ struct question {
     bool named_errors;
     bool ends_at_match;
     struct slice name;
-    struct codec_list also;
+    union list_of_rpc_search_key also;
     struct slice serial;
     bool recipients;
     struct slice to;
@@ -409,10 +411,10 @@ static void note_addresses(struct call *call, bool sure)
     struct buffer text = {0};
     for (size_t at = 0; at < inquiry->name_count; at++) {
         const struct rpc_delivery_name *name = &inquiry->names[at];
-        const struct slice *all = name->addresses.items;
         for (size_t i = 0;
              name->sure == sure && i < name->addresses.count && i <= NOTED_ADDRESSES_MAX; i++) {
-            const struct slice address = i < NOTED_ADDRESSES_MAX ? all[i] : slice_of("...");
+            const struct slice address =
+                i < NOTED_ADDRESSES_MAX ? name->addresses.items[i] : slice_of("...");
             buffer_print(&text, "%s%.*s", text.size > 0 ? ", " : "", SLICE_ARG(address));
         }
     }
@@ -434,7 +436,7 @@ static void decide_name(struct call *call, struct delivery_name *name,
     /* With From or To, the user chooses an unsure address. Programs that send only `text` expect mail. */
     const bool may_guess = in->from.size == 0 && in->to.size == 0;
     if (found->sure && count == 1) {
-        name->address = *(const struct slice *)found->addresses.items;
+        name->address = *found->addresses.items;
         return;
     }
     if (may_guess && count == 0 && name->may_split) {
@@ -510,7 +512,7 @@ struct status handle_delivery_search(struct call *call, const struct rpc_deliver
 static struct status reply_request(struct call *call)
 {
     const struct inquiry *inquiry = call->state;
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
     if (failed(status)) {
         return status;
@@ -533,7 +535,7 @@ static struct status propose_request(struct call *call, const struct message_rec
     request->sender = slice_cut(record->sender, STORE_ALERT_TEXT_SIZE_MAX);
     request->subject = slice_cut(record->subject, STORE_ALERT_TEXT_SIZE_MAX);
     request->quarantine = slice_cut(quarantine, STORE_ALERT_TEXT_SIZE_MAX);
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
     if (failed(status)) {
         return status;
@@ -599,7 +601,7 @@ struct status handle_release_ask(struct call *call, const struct rpc_release_ask
                                        in->recipient};
     const struct question question = {.key = slice_of(record_key_kind_name(RECORD_KEY_MID)),
                                       .value = slice_of(mid),
-                                      .also = {&recipient, 1},
+                                      .also = {.items = &recipient, .count = 1},
                                       .serial = in->serial,
                                       .limit = RPC_DELIVERIES_MAX};
     return ask(call, RPC_RECORDS_SEARCH, question, take_held);
@@ -618,7 +620,7 @@ static struct status reply_requests(struct call *call, const struct held_danger 
 struct status handle_release_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
     if (failed(status)) {
         return status;
@@ -627,7 +629,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
     struct action_view *copies = arena_alloc(&call->arena, RPC_RELEASES_MAX, sizeof *copies);
     size_t count = 0;
     for (size_t at = alerts.count; at-- > 0 && count < RPC_RELEASES_MAX;) {
-        const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
+        const struct alert_view *alert = alerts.items + at;
         if (alert->finding.kind == ALERT_RELEASE &&
             (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
             copies[count] = held_dangers_copy_of_request(&call->arena, alert);
@@ -635,7 +637,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
         }
     }
     struct rpc_releases *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
-    *answer =
-        (struct rpc_releases){{rows, count}, daemon_freshness(call->daemon, call->options.stale)};
+    *answer = (struct rpc_releases){{.items = rows, .count = count},
+                                    daemon_freshness(call->daemon, call->options.stale)};
     return held_dangers_judge(call, copies, count, reply_requests);
 }

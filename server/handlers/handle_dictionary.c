@@ -29,7 +29,7 @@ struct change_state {
     struct action_request request; /* First. */
     struct slice given;
     struct term term;
-    struct codec_list gateways;
+    union codec_texts gateways;
 };
 
 /* The call is answered if its request is known already. */
@@ -181,11 +181,11 @@ static void run_show(struct visit *visit)
 }
 
 /* `actions` has the newest first. An action of a release before 0.5.0 has no term id. */
-static void add_reason(struct showing *showing, size_t index, struct codec_list actions)
+static void add_reason(struct showing *showing, size_t index, union list_of_action_view actions)
 {
     struct rpc_dictionary_term *row = &showing->terms[index];
     for (size_t i = 0; i < actions.count && showing->size <= SHOWN_SIZE_MAX; i++) {
-        const struct action_view *action = (const struct action_view *)actions.items + i;
+        const struct action_view *action = actions.items + i;
         if (!remedy_row(action->remedy)->adds_term || !slice_equal(action->type, row->type)) {
             continue;
         }
@@ -204,7 +204,7 @@ static void add_reason(struct showing *showing, size_t index, struct codec_list 
 static struct status reply_with_terms(struct showing *showing)
 {
     struct call *call = showing->call;
-    struct codec_list actions;
+    union list_of_action_view actions;
     struct status status =
         store_actions(call->daemon->store, &showing->arena, 0, STORE_ACTIONS_MAX, &actions);
     if (failed(status)) {
@@ -235,7 +235,7 @@ static void on_shown(struct visit *visit)
 
 struct status handle_dictionary_show(struct call *call, const struct rpc_name *in)
 {
-    struct codec_list gateways;
+    union codec_texts gateways;
     const struct status status = action_gateways(call, ACTION_ON_DICTIONARIES, in->name, &gateways);
     if (failed(status)) {
         return status;

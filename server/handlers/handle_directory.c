@@ -9,7 +9,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/directory_messages.h"
+#include "protocol/schema/directory.h"
 #include "search/reads.h"
 #include "session.h"
 #include "store/command.h"

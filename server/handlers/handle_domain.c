@@ -55,7 +55,7 @@ struct status handle_domain_list(struct call *call, const struct rpc_empty *in)
     return learn_own_domains(call, reply_domains);
 }
 
-static struct status join_domains(const struct codec_list *list, struct buffer *out)
+static struct status join_domains(const union codec_texts *list, struct buffer *out)
 {
     const struct slice *names = list->items;
     for (size_t i = 0; i < list->count; i++) {

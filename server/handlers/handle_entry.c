@@ -102,7 +102,7 @@ static struct status reply_entries(struct call *call)
         shown[i] = show(&call->arena, &view, &all[i]);
     }
     return call_reply(call,
-                      &(struct rpc_entries){{shown, view.entries.count},
+                      &(struct rpc_entries){{.items = shown, .count = view.entries.count},
                                             view.key.public_key,
                                             daemon_freshness(call->daemon, call->options.stale)});
 }
@@ -301,10 +301,11 @@ static struct status answer_check(struct errand *errand)
             slice_of(need->detail.message), coded_of_status(&call->arena, &need->name),
             coded_of_status(&call->arena, &need->detail)};
     }
-    return call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
-                                                        errand->transcript_kept,
-                                                        errand->visit.is_serial_seen,
-                                                        {needs, errand->readiness.count}});
+    return call_reply(
+        call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
+                                          errand->transcript_kept,
+                                          errand->visit.is_serial_seen,
+                                          {.items = needs, .count = errand->readiness.count}});
 }
 
 static void run_side(struct visit *visit)

@@ -62,7 +62,7 @@ struct status handle_export_enable(struct call *call, const struct rpc_export_en
 
 struct status handle_export_select(struct call *call, const struct rpc_select *in)
 {
-    if (!slice_is(in->only, "threats")) {
+    if (!slice_is(in->only, EXPORT_ONLY_THREATS)) {
         return fail_as(STATUS_INVALID, CODED_EXPORT_SELECTION_INVALID());
     }
     return enable_threats(call);

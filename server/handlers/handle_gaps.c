@@ -7,16 +7,17 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/gaps.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/gap_messages.h"
+#include "protocol/schema/gaps.h"
 #include "store/command.h"
 #include "store/gaps.h"
 
 /* A cover ends at most so far ahead of the clock. One misdated line must not fill the gaps of the next years. */
-#define COVER_AHEAD_MS_MAX UINT64_C(3600000)
+#define COVER_AHEAD_MS_MAX HOUR_MS
 
 _Static_assert(RPC_GAPS_REPORTED_MAX == STORE_NOTED_SPANS_MAX, "a report is one command");
 _Static_assert(RPC_GAPS_MAX == GAPS_MAX + STORE_APPLIANCES_MAX, "gaps.list shows all of them");
@@ -49,7 +50,7 @@ static struct log_span span_of_gap(const struct rpc_log_gap *gap)
                              .cut = gap->cut};
 }
 
-static struct codec_list spans_of_covers(struct arena *arena, struct codec_list list)
+static union list_of_log_span spans_of_covers(struct arena *arena, union list_of_rpc_log_cover list)
 {
     const struct rpc_log_cover *covers = list.items;
     struct log_span *spans = arena_alloc(arena, list.count + 1, sizeof *spans);
@@ -64,7 +65,7 @@ static struct codec_list spans_of_covers(struct arena *arena, struct codec_list 
                                                .pause_ms = covers[i].pause_ms};
         }
     }
-    return (struct codec_list){spans, count};
+    return (union list_of_log_span){.items = spans, .count = count};
 }
 
 /* Whether one of the few messages from this MID on is stored. A failure counts as yes, and so opens no gap. */
@@ -86,13 +87,13 @@ static bool has_message_near(struct call *call, struct slice serial, uint64_t mi
     return found;
 }
 
-static struct codec_list spans_of_mids(struct call *call, struct codec_list list)
+static union list_of_log_span spans_of_mids(struct call *call, union list_of_rpc_mid_range list)
 {
     struct log_span *spans = arena_alloc(&call->arena, list.count + 1, sizeof *spans);
     const uint64_t latest_ms = clock_now_ms() + COVER_AHEAD_MS_MAX;
     size_t count = 0;
     for (size_t i = 0; i < list.count; i++) {
-        const struct rpc_mid_range *one = (const struct rpc_mid_range *)list.items + i;
+        const struct rpc_mid_range *one = list.items + i;
         const uint64_t until_ms = MIN(one->until_ms, latest_ms);
         if (one->serial.size == 0 || one->from_ms > until_ms || one->first == 0 ||
             one->first > one->last || one->last > INT64_MAX) {
@@ -108,7 +109,7 @@ static struct codec_list spans_of_mids(struct call *call, struct codec_list list
         spans[count++] = (struct log_span){
             .serial = one->serial, .from_ms = one->from_ms, .until_ms = until_ms, .mids = mids};
     }
-    return (struct codec_list){spans, count};
+    return (union list_of_log_span){.items = spans, .count = count};
 }
 
 struct status handle_gaps_report(struct call *call, const struct rpc_gap_report *in)
@@ -127,7 +128,7 @@ struct status handle_gaps_report(struct call *call, const struct rpc_gap_report 
         .type = COMMAND_GAPS_NOTE,
         .body.gaps_note = {.reader = {.log = in->feed, .source = in->source, .run = run},
                            .is_web = slice_is(in->feed, "access"),
-                           .gaps = {spans, in->gaps.count},
+                           .gaps = {.items = spans, .count = in->gaps.count},
                            .covers = spans_of_covers(&call->arena, in->covers),
                            .mids = spans_of_mids(call, in->mids)}};
     return call_change(call, &command, "The report is stored.");
@@ -143,7 +144,8 @@ static struct rpc_gap view_of(const struct log_gap *gap, uint64_t now_ms)
     const bool is_waiting = gap->state == GAP_OPEN && !gap_is_told(gap, now_ms);
     const struct mid_range *mids = is_filled ? &gap->span.mids : &gap->open_mids;
     return (struct rpc_gap){.id = gap->id,
-                            .state = slice_of(is_waiting ? "waiting" : states[gap->state]),
+                            .state =
+                                slice_of(is_waiting ? LOG_GAP_STATE_WAITING : states[gap->state]),
                             .serial = gap->span.serial,
                             .log = gap->reader.log,
                             .from_ms = is_filled ? gap->span.from_ms : gap->open_from_ms,

@@ -18,7 +18,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 #include "store/backup.h"
 #include "store/command.h"
 #include "store/directory.h"
@@ -40,10 +40,10 @@ struct grant_sources {
     uint64_t now_ms;
     uint64_t key_epoch;
     uint64_t level;
-    struct codec_list api_tokens;  /* api_token_view */
-    struct codec_list join_tokens; /* join_token_view */
-    struct codec_list users;       /* operator_view */
-    struct codec_list members;     /* member */
+    union list_of_api_token_view api_tokens;
+    union list_of_join_token_view join_tokens;
+    union list_of_operator_view users;
+    union list_of_member members;
     struct backup_view backup;
     struct setup_set setup;
     bool has_outside_users;  /* A directory or the single sign-on is enabled. */
@@ -132,8 +132,7 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
 {
     const bool outlast = sources->level < STORE_TOKEN_CREATOR_LEVEL;
     for (size_t i = 0; i < sources->api_tokens.count; i++) {
-        const struct api_token_view *token =
-            (const struct api_token_view *)sources->api_tokens.items + i;
+        const struct api_token_view *token = sources->api_tokens.items + i;
         if (outlast && is_own_token(sources, token)) {
             add_grant(arena, GRANT_KIND_API_TOKEN, token->name,
                       CODED_GRANT_API_TOKEN(token->name, rpc_role_name((enum rpc_role)token->role)),
@@ -141,8 +140,7 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
         }
     }
     for (size_t i = 0; i < sources->join_tokens.count; i++) {
-        const struct join_token_view *token =
-            (const struct join_token_view *)sources->join_tokens.items + i;
+        const struct join_token_view *token = sources->join_tokens.items + i;
         if (!slice_equal(token->created_by, sources->actor)) {
             continue;
         }
@@ -180,7 +178,7 @@ static void add_other_users(const struct grant_sources *sources, struct arena *a
                             union list_of_rpc_grant *out)
 {
     for (size_t i = 0; i < sources->users.count; i++) {
-        const struct operator_view *user = (const struct operator_view *)sources->users.items + i;
+        const struct operator_view *user = sources->users.items + i;
         if (slice_equal(user->name, sources->name)) {
             continue;
         }
@@ -270,8 +268,8 @@ static bool is_last_admin(const struct grant_sources *sources)
     return is_admin;
 }
 
-static struct codec_list make_warnings(const struct grant_sources *sources, bool is_removal,
-                                       struct arena *arena)
+static union list_of_coded make_warnings(const struct grant_sources *sources, bool is_removal,
+                                         struct arena *arena)
 {
     struct coded *warnings = arena_alloc(arena, WARNINGS_MAX, sizeof *warnings);
     const struct api_token_view *tokens = sources->api_tokens.items;
@@ -290,7 +288,7 @@ static struct codec_list make_warnings(const struct grant_sources *sources, bool
     if (is_last_admin(sources)) {
         warnings[count++] = coded_make(arena, CODED_LAST_ADMINISTRATOR(sources->name));
     }
-    return (struct codec_list){warnings, count};
+    return (union list_of_coded){.items = warnings, .count = count};
 }
 
 struct status handle_operator_grants(struct call *call, const struct rpc_grants_query *in)

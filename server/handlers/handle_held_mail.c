@@ -16,6 +16,7 @@
 #include "action_request.h"
 #include "appliance/survey.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/requests.h"
 #include "handlers.h"
@@ -32,7 +33,7 @@
 #include "store/command.h"
 #include "store/remedy_kind.h"
 
-#define SPAN_DEFAULT_MS (30ULL * 24 * 3600 * 1000)
+#define SPAN_DEFAULT_MS (30 * DAY_MS)
 
 _Static_assert(QUARANTINE_RECIPIENTS_MAX <= REMEDY_RECIPIENTS_MAX,
                "an answer has all that are read");
@@ -49,7 +50,7 @@ struct held_visit {
     struct quarantine_rows found;
     struct held_headers headers;
     /* Of one message, as in struct remedy_ask. */
-    struct codec_list held_for;
+    union codec_texts held_for;
     /* Of the entry that was searched. */
     char serial[STORE_SERIAL_SIZE_MAX + 1];
     bool is_manager;
@@ -164,7 +165,7 @@ static struct status read_query(const struct rpc_quarantine_search *params,
 static struct status begin_search(struct call *call, const struct rpc_quarantine_search *params,
                                   struct held_search wanted)
 {
-    struct codec_list names;
+    union codec_texts names;
     struct status status = action_gateways(call, ACTION_ON_QUARANTINES, params->appliance, &names);
     if (failed(status)) {
         return status;
@@ -187,8 +188,7 @@ static struct status begin_search(struct call *call, const struct rpc_quarantine
         visit->keeps_deadline = true;
         visit->run = run_search;
         visit->done = on_searched;
-        (void)slice_to_text(((const struct slice *)names.items)[i], visit->name,
-                            sizeof visit->name);
+        (void)slice_to_text(names.items[i], visit->name, sizeof visit->name);
         visit_begin(call->daemon, visit);
     }
     return OK;
@@ -224,7 +224,7 @@ static struct rpc_quarantine_message show_message(struct found_row found,
         .at_ms = row->received_ms,
         .exit_ms = row->exit_ms,
         .sender = row->sender,
-        .recipients = {row->recipients, row->recipient_count},
+        .recipients = {.items = row->recipients, .count = row->recipient_count},
         .recipient_count = row->recipient_total,
         .subject = row->subject,
         .size = row->size,
@@ -252,7 +252,6 @@ static struct status reply_messages(struct call *call, const struct held_danger 
 static struct remedy_ask remedy_of_message(struct arena *arena, const struct held_search *search,
                                            const struct rpc_quarantine_message *shown)
 {
-    const struct slice *recipients = shown->recipients.items;
     char room[RECORD_KEY_SIZE_MAX + 1];
     return (struct remedy_ask){
         .ask.value = arena_copy(arena, remedy_sender(shown->sender, room)),
@@ -261,7 +260,7 @@ static struct remedy_ask remedy_of_message(struct arena *arena, const struct hel
         .gateway_mid = shown->mid,
         .gateway_host = slice_cut(shown->gateway, STORE_NAME_SIZE_MAX),
         .serial = shown->serial,
-        .recipient = shown->recipients.count > 0 ? recipients[0] : slice_of(""),
+        .recipient = shown->recipients.count > 0 ? shown->recipients.items[0] : slice_of(""),
         .received_ms = shown->at_ms,
     };
 }
@@ -406,7 +405,7 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
     struct call *call = search->call;
     struct act_state *state = call->state;
     struct remedy_ask *remedy = &state->remedy;
-    const struct codec_list held_for = search->visits[0].held_for;
+    const union codec_texts held_for = search->visits[0].held_for;
     struct origins origins;
     struct status status = origins_load(call->daemon->store, &call->arena, &origins);
     if (failed(status)) {
@@ -422,12 +421,12 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
     }
     struct slice *names = arena_alloc(&call->arena, held_for.count, sizeof *names);
     for (size_t i = 0; i < held_for.count; i++) {
-        names[i] = arena_copy(&call->arena, ((const struct slice *)held_for.items)[i]);
+        names[i] = arena_copy(&call->arena, held_for.items[i]);
     }
     *remedy = remedy_of_message(&call->arena, search, &shown);
     remedy->remedy = state->kind;
-    remedy->appliances = (struct codec_list){&state->params.search.appliance, 1};
-    remedy->held_for = (struct codec_list){names, held_for.count};
+    remedy->appliances = (union codec_texts){.items = &state->params.search.appliance, .count = 1};
+    remedy->held_for = (union codec_texts){.items = names, .count = held_for.count};
     remedy->generation = state->params.generation;
     remedy_describe_message(&call->arena, shown.sender, state->params.search.quarantine, remedy);
     if (!remedy_row(state->kind)->delivers) {

@@ -65,7 +65,7 @@ static void add_line(struct listing *listing, struct rpc_import added)
 
 static struct status add_refused(struct listing *listing, bool is_web)
 {
-    struct codec_list list = {0};
+    union list_of_refused_period list = {0};
     const struct status status =
         store_refused_flushed(listing->read.store, listing->read.arena, is_web, &list);
     const struct refused_period *periods = list.items;
@@ -81,7 +81,7 @@ static struct status add_refused(struct listing *listing, bool is_web)
 }
 
 /* An import that went on after its undoing is not undone. */
-static bool is_undone(const struct rpc_import *line, struct codec_list list)
+static bool is_undone(const struct rpc_import *line, union list_of_import_span list)
 {
     const struct import_span *spans = list.items;
     for (size_t i = list.count; i-- > 0;) {
@@ -106,7 +106,7 @@ static int compare_newest_first(const void *one, const void *other)
 static struct status list_imports(struct read_job *read)
 {
     struct listing *listing = (struct listing *)read;
-    struct codec_list list = {0};
+    union list_of_import_span list = {0};
     struct status status = add_refused(listing, false);
     if (!failed(status)) {
         status = add_refused(listing, true);
@@ -166,7 +166,7 @@ struct undoing {
     uint64_t refused_count;
 };
 
-static uint64_t count_refused(struct codec_list list, const struct rpc_undo *asked)
+static uint64_t count_refused(union list_of_refused_period list, const struct rpc_undo *asked)
 {
     uint64_t count = 0;
     const struct refused_period *periods = list.items;
@@ -186,7 +186,7 @@ static struct status read_import(struct undoing *undoing)
     struct status status = store_import_spans(read->store, read->arena, asked->id, asked->serial,
                                               &undoing->choice.spans);
     for (unsigned is_web = 0; is_web < 2 && !failed(status); is_web++) {
-        struct codec_list list = {0};
+        union list_of_refused_period list = {0};
         status = store_refused_flushed(read->store, read->arena, is_web, &list);
         undoing->refused_count += count_refused(list, asked);
     }
@@ -223,7 +223,8 @@ static struct status choose(struct read_job *read)
     if (failed(status) || choice->asked.trial) {
         return status;
     }
-    undoing->deletion.records = (struct codec_list){choice->records.data, choice->figures.records};
+    undoing->deletion.records.any =
+        (struct codec_list){choice->records.data, choice->figures.records};
     undoing->deletion.message_count = choice->figures.messages;
     status = store_delete_blocks(read->store, read->arena, &undoing->deletion);
     /* The blocks that do not fit are stored plain again. */

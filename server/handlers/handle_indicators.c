@@ -157,7 +157,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
         plan.terms.items[0].implies_reply_to = true;
         count_row(job, &plan, &row);
         add_notes(job, &plan, &row);
-        ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
+        job->hits.rows.items[job->hits.rows.count++] = row;
         job->rows_size += row.value.size + row.query.size;
     }
     arena_release(&arena);
@@ -178,7 +178,7 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
             note_unread(job, entry.unread);
         }
         for (size_t i = 0; i < entry.indicators.count && !failed(report->status); i++) {
-            look_up(job, (const struct record_observable *)entry.indicators.items + i, entry.mark);
+            look_up(job, entry.indicators.items + i, entry.mark);
         }
     } while (!failed(report->status) && job->hits.rows.count < ROWS_FULL &&
              job->rows_size < ROWS_SIZE_FULL && clock_monotonic_ms() < pause_at_ms);

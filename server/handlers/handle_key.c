@@ -9,7 +9,7 @@
 #include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/cluster_key.h"
+#include "protocol/schema/cluster_key.h"
 #include "store/command.h"
 
 static bool is_silent(struct daemon *daemon, const struct consensus_status *raft, uint64_t node_id)
@@ -24,10 +24,10 @@ static bool is_silent(struct daemon *daemon, const struct consensus_status *raft
 }
 
 static struct status list_holders(struct call *call, const struct key_rotation_view *rotation,
-                                  struct codec_list *out)
+                                  union list_of_rpc_key_holder *out)
 {
     struct daemon *daemon = call->daemon;
-    struct codec_list members;
+    union list_of_member members;
     struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     struct status status = store_members(daemon->store, &call->arena, &members);
     if (failed(status)) {
@@ -51,11 +51,11 @@ static struct status list_holders(struct call *call, const struct key_rotation_v
             .silent = is_silent(daemon, raft, all[i].node_id),
         };
     }
-    *out = (struct codec_list){.items = rows, .count = count};
+    *out = (union list_of_rpc_key_holder){.items = rows, .count = count};
     return OK;
 }
 
-static struct status list_recovery_keys(struct call *call, struct codec_list *out)
+static struct status list_recovery_keys(struct call *call, union list_of_rpc_lasting_key *out)
 {
     struct backup_view backup;
     struct status status = store_backup(call->daemon->store, &call->arena, &backup);
@@ -67,7 +67,7 @@ static struct status list_recovery_keys(struct call *call, struct codec_list *ou
     for (size_t i = 0; i < backup.keys.count; i++) {
         rows[i] = (struct rpc_lasting_key){keys[i].id, keys[i].added_at_ms, keys[i].added_by};
     }
-    *out = (struct codec_list){.items = rows, .count = backup.keys.count};
+    *out = (union list_of_rpc_lasting_key){.items = rows, .count = backup.keys.count};
     return OK;
 }
 

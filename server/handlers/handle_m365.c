@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "catalogue/m365.h"
 #include "handlers.h"
@@ -15,11 +16,10 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
-#include "protocol/m365_messages.h"
+#include "protocol/schema/m365.h"
 #include "search/reads.h"
 #include "store/command.h"
 
-#define HOUR_MS UINT64_C(3600000)
 #define CERTIFICATE_LIFE_MS (HOUR_MS * 24 * 365)
 
 _Static_assert(RPC_M365_ADDRESS_SIZE_MAX <= STORE_TENANT_ADDRESS_SIZE_MAX,

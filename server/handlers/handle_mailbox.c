@@ -17,7 +17,7 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/alert_messages.h"
-#include "protocol/mailbox_messages.h"
+#include "protocol/schema/mailbox.h"
 #include "reports/report_read.h"
 #include "search/reads.h"
 #include "store/command.h"

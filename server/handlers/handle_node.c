@@ -197,11 +197,11 @@ static const char *kind_name(enum codec_kind kind)
     return "text";
 }
 
-static struct codec_list describe_fields(struct call *call, const struct codec *codec)
+static union codec_texts describe_fields(struct call *call, const struct codec *codec)
 {
     /* What a forwarded call answers is the other method's matter: it has no result of its own. */
     if (codec == NULL) {
-        return (struct codec_list){0};
+        return (union codec_texts){0};
     }
     struct slice *rows = arena_alloc(&call->arena, codec->field_count, sizeof *rows);
     for (size_t i = 0; i < codec->field_count; i++) {
@@ -211,7 +211,7 @@ static struct codec_list describe_fields(struct call *call, const struct codec *
                             field->of == NULL ? "" : field->of->name,
                             (unsigned long long)field->limit, field->optional ? ", optional" : "");
     }
-    return (struct codec_list){.items = rows, .count = codec->field_count};
+    return (union codec_texts){.items = rows, .count = codec->field_count};
 }
 
 struct status handle_describe(struct call *call, const struct rpc_empty *in)

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/secret.h"
@@ -22,13 +23,12 @@
 #define OPERATOR_DAYS_DEFAULT 365
 #define PAGE_LIMIT_DEFAULT 100
 #define AUDIT_PAGE_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 65536) /* The rest is for the notes. */
-#define DAY_MS UINT64_C(86400000)
 
 static bool role_parse(struct slice name, uint64_t *out)
 {
     static const enum role roles[] = {ROLE_HELPDESK, ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN,
                                       ROLE_FEED};
-    for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+    for (size_t i = 0; i < COUNT(roles); i++) {
         if (slice_equal(name, slice_of(rpc_role_name((enum rpc_role)roles[i])))) {
             *out = roles[i];
             return true;
@@ -59,7 +59,7 @@ static struct status check_added(const struct rpc_operator_add *params, uint64_t
 static struct status check_replaced(struct call *call, const struct rpc_operator_add *params,
                                     uint64_t role, bool *replaced)
 {
-    struct codec_list operators = {0};
+    union list_of_operator_view operators = {0};
     struct status status = store_operators(call->daemon->store, &call->arena, &operators);
     const struct operator_view *all = operators.items;
     *replaced = false;
@@ -80,7 +80,7 @@ static struct status check_replaced(struct call *call, const struct rpc_operator
 /* Whose key is at which address, for the tool, which believes no other with a secret. */
 static struct status name_nodes(struct call *call, struct buffer *out)
 {
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     struct status status = store_members(call->daemon->store, &call->arena, &members);
     const struct member *member = members.items;
     for (size_t i = 0; i < members.count && !failed(status); i++) {
@@ -175,7 +175,7 @@ static struct slice hex_text(struct call *call, struct slice bytes)
 struct status handle_operator_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
-    struct codec_list operators = {0};
+    union list_of_operator_view operators = {0};
     struct status status = store_operators(call->daemon->store, &call->arena, &operators);
     if (failed(status)) {
         return status;

@@ -56,7 +56,7 @@ struct find_state {
     struct cloud_ask ask;
 };
 
-static bool is_listed(const struct codec_list *list, const struct rpc_found *wanted)
+static bool is_listed(const union list_of_rpc_found *list, const struct rpc_found *wanted)
 {
     const struct rpc_found *rows = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -81,7 +81,7 @@ static struct status reply_joined(struct call *call, struct find_state *state)
             rows[count++] = theirs[i];
         }
     }
-    state->found.found = (struct codec_list){.items = rows, .count = count};
+    state->found.found = (union list_of_rpc_found){.items = rows, .count = count};
     return call_reply(call, &state->found);
 }
 
@@ -134,7 +134,7 @@ static void on_verdicts(struct verdict_question *question, struct status status)
     if (failed(status)) {
         call_fail(call, status);
     } else {
-        const struct rpc_verdicts view = {.verdicts = {rows, question->count}};
+        const struct rpc_verdicts view = {.verdicts = {.items = rows, .count = question->count}};
         call_reply(call, &view);
     }
     call_release(call);
@@ -143,7 +143,7 @@ static void on_verdicts(struct verdict_question *question, struct status status)
 static struct status read_wants(struct call *call, const struct rpc_pivot_ask *in,
                                 struct verdict_question *question)
 {
-    const struct codec_list *observables = &in->observables;
+    const union list_of_record_observable *observables = &in->observables;
     const struct record_observable *asked = observables->items;
     struct status status = OK;
     question->wants = arena_alloc(&call->arena, observables->count, sizeof *question->wants);
@@ -211,7 +211,8 @@ static struct slice sentence_of(const struct status *status)
     return (struct slice){status->message, strcspn(status->message, "\n")};
 }
 
-static bool is_told(const struct codec_list *faults, const struct rpc_pivot_fault *fault)
+static bool is_told(const union list_of_rpc_pivot_fault *faults,
+                    const struct rpc_pivot_fault *fault)
 {
     const struct rpc_pivot_fault *rows = faults->items;
     for (size_t i = 0; i < faults->count; i++) {
@@ -222,7 +223,7 @@ static bool is_told(const struct codec_list *faults, const struct rpc_pivot_faul
     return false;
 }
 
-static void add_fault(struct codec_list *faults, const struct rpc_pivot_fault *fault)
+static void add_fault(union list_of_rpc_pivot_fault *faults, const struct rpc_pivot_fault *fault)
 {
     struct rpc_pivot_fault *rows = faults->items;
     if (faults->count < PIVOT_ROWS_MAX && !is_told(faults, fault)) {
@@ -231,11 +232,12 @@ static void add_fault(struct codec_list *faults, const struct rpc_pivot_fault *f
 }
 
 /* Of both questions, each once, after what went wrong with the first as a whole. */
-static void join_faults(struct call *call, const struct menu_state *state, struct codec_list *out)
+static void join_faults(struct call *call, const struct menu_state *state,
+                        union list_of_rpc_pivot_fault *out)
 {
-    const struct codec_list *lists[] = {&state->links.faults, &state->actions.faults};
+    const union list_of_rpc_pivot_fault *lists[] = {&state->links.faults, &state->actions.faults};
     struct rpc_pivot_fault *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
-    *out = (struct codec_list){.items = rows};
+    *out = (union list_of_rpc_pivot_fault){.items = rows};
     if (failed(state->failures[0])) {
         const struct rpc_pivot_fault whole = {
             .module = slice_of("Cisco XDR"),

@@ -27,7 +27,7 @@
 
 struct status handle_pivot_actions(struct call *call, const struct rpc_page *in)
 {
-    struct codec_list actions;
+    union list_of_action_view actions;
     size_t limit =
         in->limit == 0 || in->limit > PIVOT_ROWS_MAX ? ACTIONS_DEFAULT : (size_t)in->limit;
     struct status status =
@@ -38,10 +38,10 @@ struct status handle_pivot_actions(struct call *call, const struct rpc_page *in)
     struct rpc_pivot_answer *rows = arena_alloc(&call->arena, actions.count, sizeof *rows);
     size_t count = actions.count > limit ? limit : actions.count;
     for (size_t i = 0; i < count; i++) {
-        rows[i] = action_show(&call->arena, (const struct action_view *)actions.items + i);
+        rows[i] = action_show(&call->arena, actions.items + i);
     }
     const struct rpc_pivot_answers view = {
-        .actions = {rows, count},
+        .actions = {.items = rows, .count = count},
         .more = actions.count > count,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
@@ -103,7 +103,7 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
                              struct rpc_pivot_answers *out)
 {
     struct codec_list values = {0};
-    struct codec_list actions = {0};
+    union list_of_action_view actions = {0};
     struct rpc_pivot_answer *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     struct rpc_pivot_answers view = {
         .actions.items = rows, .freshness = daemon_freshness(call->daemon, call->options.stale)};
@@ -112,7 +112,7 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
         status = store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
     }
     for (size_t i = 0; i < actions.count && !view.more && !failed(status); i++) {
-        const struct action_view *action = (const struct action_view *)actions.items + i;
+        const struct action_view *action = actions.items + i;
         const bool is_asked = slices_have(values.items, values.count, action->value) ||
                               (params.value.size == 0 && is_at_listed_domain(&values, action));
         view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "catalogue/requests.h"
 #include "cloud/cloud_probe.h"
 #include "handlers.h"
@@ -38,7 +39,7 @@ static struct status begin(struct call *call, struct slice word)
 {
     struct command command = {.type = COMMAND_CLOUD_PROBE, .body.cloud_probe.mode = word};
     enum probe_mode *mode = call->state = arena_alloc(&call->arena, 1, sizeof *mode);
-    for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {
+    for (size_t i = 0; i < COUNT(modes); i++) {
         if (slice_equal(word, slice_of(modes[i]))) {
             *mode = (enum probe_mode)i;
             return call_propose(call, &command, on_audited);

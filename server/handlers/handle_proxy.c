@@ -21,7 +21,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 #include "session.h"
 #include "store/command.h"
 

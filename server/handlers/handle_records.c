@@ -11,6 +11,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/cluster.h"
 #include "catalogue/imports.h"
 #include "catalogue/records.h"
@@ -45,7 +46,7 @@ struct submission {
     bool may_skip;
     /* Why they were; a list of struct refused_record; and the other records. */
     struct status refusal;
-    struct codec_list refused;
+    union list_of_refused_record refused;
     struct codec_list rest;
     /* The answer, while refusals are recorded or a verdict takes effect. */
     struct rpc_submitted result;
@@ -132,7 +133,7 @@ static void skip_too_old(struct call *call, const struct intake *intake,
         const bool has_put =
             i >= first && i - first < batch->count && !batch->found[i - first].is_left_out;
         if (has_put && intake->is_too_old[at]) {
-            add_too_old(call, &records[i], (const struct record_put *)put->records.items + at);
+            add_too_old(call, &records[i], put->records.items + at);
         } else {
             rest[submission->rest.count++] = records[i];
         }
@@ -281,7 +282,7 @@ static struct status pass_undone(struct call *call, uint64_t *from_ms)
     enum {
         LINES_MAX = 128
     }; /* Weeks of the deletion log. A file with mail over two days old is kept anyway. */
-    struct codec_list list;
+    union list_of_deletion_line list;
     const struct status status =
         store_deletion_log(call->daemon->store, &call->arena, 0, LINES_MAX, &list);
     if (failed(status)) {
@@ -289,7 +290,7 @@ static struct status pass_undone(struct call *call, uint64_t *from_ms)
     }
     const struct deletion_line *lines = list.items;
     for (size_t i = 0; i < list.count; i++) {
-        const uint64_t latest_ms = lines[i].ended_ms + RETENTION_DAY_MS;
+        const uint64_t latest_ms = lines[i].ended_ms + DAY_MS;
         const uint64_t newest_ms = lines[i].newest_ms < latest_ms ? lines[i].newest_ms : latest_ms;
         if (lines[i].reason == DELETION_UNDO && lines[i].retention_class == RETENTION_MAIL &&
             newest_ms >= *from_ms) {
@@ -336,10 +337,10 @@ static struct status start_ingest(struct call *call)
     const struct rpc_submit *in = call->in;
     struct submission *submission = call->state;
     struct daemon *daemon = call->daemon;
-    struct status status = in->inexact_times
-                               ? second_copy_align(daemon->store, daemon->ingests->in_flight,
-                                                   &call->arena, in->records, &submission->drafts)
-                               : OK;
+    struct status status =
+        in->inexact_times ? second_copy_align(daemon->store, daemon->ingests->in_flight,
+                                              &call->arena, in->records.any, &submission->drafts)
+                          : OK;
     if (failed(status)) {
         return call_fail_unchanged(call, status);
     }
@@ -347,7 +348,7 @@ static struct status start_ingest(struct call *call)
         .store = daemon->store,
         .list = daemon->ingests,
         .feed = in->feed,
-        .records = in->records,
+        .records = in->records.any,
         .shifts_zones = in->feed.size > 0,
         .skips_undone = !in->is_import,
         .drafts = &submission->drafts,
@@ -399,7 +400,7 @@ static void make_drafts(uv_work_t *work)
     const struct call *call = work->data;
     const struct rpc_submit *in = call->in;
     struct submission *submission = call->state;
-    record_drafts_make(&submission->drafts, in->records);
+    record_drafts_make(&submission->drafts, in->records.any);
 }
 
 static void on_drafts_made(uv_work_t *work, int code)
@@ -448,7 +449,7 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
                                  : fail_as(STATUS_INVALID, CODED_RECORDS_NONE());
     }
     for (size_t i = 0; i < in->records.count; i++) {
-        struct message_record *record = (struct message_record *)in->records.items + i;
+        struct message_record *record = in->records.items + i;
         /* No log tells who has acted in muster. Records from an archive do, and only an admin can fetch those. */
         if (call->caller.role != RPC_ROLE_ADMIN) {
             record->actions = (union list_of_message_action){0};

@@ -13,7 +13,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/observable_table.h"
-#include "protocol/relay.h"
+#include "protocol/schema/relay.h"
 #include "protocol/withheld.h"
 #include "reports/report_read.h"
 #include "reports/tiles.h"

@@ -24,7 +24,7 @@ static struct status reply_batch(struct call *call, uint64_t batch)
 
 static struct status reply_case(struct call *call, struct slice name)
 {
-    struct codec_list filed = {0};
+    union list_of_action_view filed = {0};
     uint64_t id = 0;
     struct status status = action_find_case(call, name, &id);
     if (!failed(status) && id != 0) {
@@ -35,7 +35,7 @@ static struct status reply_case(struct call *call, struct slice name)
     }
     uint64_t batch = 0;
     for (size_t i = filed.count; batch == 0 && i-- > 0;) {
-        batch = ((const struct action_view *)filed.items)[i].batch;
+        batch = filed.items[i].batch;
     }
     const struct rpc_remedy_progress progress = batch_progress_of(call, batch, filed);
     return call_reply(call, &progress);

@@ -1,5 +1,5 @@
 /*
- * Handlers of removal.progress and removal.undo (protocol/mailbox_removal.h). case.confirm orders a removal.
+ * Handlers of removal.progress and removal.undo (removal.schema). case.confirm orders a removal.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

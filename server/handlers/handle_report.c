@@ -5,6 +5,7 @@
  */
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "case_view.h"
 #include "catalogue/requests.h"
 #include "handlers.h"
@@ -263,7 +264,7 @@ static void run_flow(struct job *job)
 static struct status list_appliances(struct job *job)
 {
     struct arena *arena = &job->report.arena;
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     struct status status = store_members(job->read.store, arena, &members);
     const struct member *member = members.items;
     struct rpc_flow_appliance *rows = arena_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
@@ -274,15 +275,15 @@ static struct status list_appliances(struct job *job)
                 (struct rpc_flow_appliance){.serial = member[i].serial, .name = member[i].name};
         }
     }
-    job->view.flow.appliances = (struct codec_list){.items = rows, .count = count};
+    job->view.flow.appliances = (union list_of_rpc_flow_appliance){.items = rows, .count = count};
     return status;
 }
 
 static struct status plan_flow(struct job *job, const struct rpc_flow_query *asked)
 {
-    const bool is_daily = slice_equal(asked->step, slice_of("day"));
-    job->steps = (struct report_steps){{asked->from_ms, asked->until_ms},
-                                       is_daily ? REPORT_DAY_MS : REPORT_HOUR_MS};
+    const bool is_daily = slice_equal(asked->step, slice_of(FLOW_INTERVAL_DAY));
+    job->steps =
+        (struct report_steps){{asked->from_ms, asked->until_ms}, is_daily ? DAY_MS : HOUR_MS};
     struct status status = search_plan_of(&asked->search, &job->report.arena, &job->plan);
     if (!failed(status)) {
         status = narrow_plan(job, job->steps.period, asked->serial, asked->direction);
@@ -293,7 +294,8 @@ static struct status plan_flow(struct job *job, const struct rpc_flow_query *ask
     if (asked->until_ms - asked->from_ms > RPC_FLOW_STEPS_MAX * job->steps.step_ms) {
         return fail_as(STATUS_INVALID, CODED_REPORT_STEPS_TOO_MANY(RPC_FLOW_STEPS_MAX));
     }
-    if (asked->step.size > 0 && !is_daily && !slice_equal(asked->step, slice_of("hour"))) {
+    if (asked->step.size > 0 && !is_daily &&
+        !slice_equal(asked->step, slice_of(FLOW_INTERVAL_HOUR))) {
         return fail_as(STATUS_INVALID, CODED_REPORT_STEP_INVALID());
     }
     return job->plan.serial.size == 0 ? list_appliances(job) : OK;
@@ -309,14 +311,14 @@ struct status handle_report_flow(struct call *call, const struct rpc_flow_query 
 
 static struct status read_order(const struct rpc_top_query *asked, enum report_order *out)
 {
-    if (asked->by.size == 0 || slice_equal(asked->by, slice_of("messages"))) {
+    if (asked->by.size == 0 || slice_equal(asked->by, slice_of(TOP_ORDER_MESSAGES))) {
         *out = REPORT_BY_MESSAGES;
-    } else if (slice_equal(asked->by, slice_of("threats"))) {
+    } else if (slice_equal(asked->by, slice_of(TOP_ORDER_THREATS))) {
         *out = REPORT_BY_THREATS;
-    } else if (slice_equal(asked->by, slice_of("blocked")) &&
+    } else if (slice_equal(asked->by, slice_of(TOP_ORDER_BLOCKED)) &&
                slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))) {
         *out = REPORT_BY_BLOCKED;
-    } else if (slice_equal(asked->by, slice_of("bytes")) &&
+    } else if (slice_equal(asked->by, slice_of(TOP_ORDER_BYTES)) &&
                slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))) {
         *out = REPORT_BY_BYTES;
     } else {

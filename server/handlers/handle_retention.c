@@ -12,7 +12,9 @@
 #include <sys/param.h>
 
 #include "archive/archive_month.h"
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/site.h"
 #include "handlers.h"
 #include "health/forecast.h"
@@ -67,7 +69,7 @@ static bool read_id(struct slice id, struct deletion_confirm *out)
     uint64_t *const numbers[] = {
         &out->reason, &out->retention_class, &out->before_ms,   &out->sequence,
         &out->days,   &out->limit,           &out->record_count};
-    const size_t count = sizeof numbers / sizeof numbers[0];
+    const size_t count = COUNT(numbers);
     char text[RPC_ID_SIZE_MAX + 1];
     char *at = text;
     bool is_valid = slice_to_text(id, text, sizeof text);
@@ -88,7 +90,7 @@ static struct status allow_for_refused(struct call *call,
 {
     struct status status = OK;
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
-        struct codec_list list = {0};
+        union list_of_refused_period list = {0};
         status = store_refused(call->daemon->store, &call->arena, i != RETENTION_MAIL, &list);
         const struct refused_period *periods = list.items;
         for (size_t k = 0; k < list.count; k++) {
@@ -118,7 +120,7 @@ static struct status reply_with_plans(struct retention_job *job)
             .is_estimate = plan->reason == DELETION_SPACE,
         };
     }
-    result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
+    result.plans = (union list_of_rpc_deletion_plan){.items = plans, .count = job->plans.count};
     result.has_archive = job->rules.archive_generation != 0;
     struct archive_view archive;
     if (!failed(store_archive(call->daemon->store, &call->arena, &archive)) &&
@@ -276,7 +278,7 @@ static struct status keep_to_trial(struct retention_job *job, struct slice id)
     struct deletion_confirm shown = {0};
     if (!read_id(id, &shown) || shown.reason != DELETION_AGE ||
         shown.sequence > job->rules.last_sequence ||
-        job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + RETENTION_DAY_MS) {
+        job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + DAY_MS) {
         return call_fail_unchanged(job->call, fail_as(STATUS_NOT_FOUND, CODED_FIGURES_OUTDATED()));
     }
     job->rules.last_sequence = shown.sequence;
@@ -404,7 +406,7 @@ static struct rpc_deletion_line line_of(const struct deletion_line *line)
 
 struct status handle_retention_log(struct call *call, const struct rpc_deletion_query *in)
 {
-    struct codec_list stored;
+    union list_of_deletion_line stored;
     const size_t count_max = in->limit == 0 ? LOG_LINES_DEFAULT : (size_t)in->limit;
     struct rpc_deletion_line *lines = arena_alloc(&call->arena, count_max, sizeof *lines);
     const struct status status =
@@ -415,8 +417,7 @@ struct status handle_retention_log(struct call *call, const struct rpc_deletion_
     struct rpc_deletion_log log = {
         .lines.items = lines, .freshness = daemon_freshness(call->daemon, call->options.stale)};
     for (; log.lines.count < stored.count && log.lines.count < count_max; log.lines.count++) {
-        lines[log.lines.count] =
-            line_of((const struct deletion_line *)stored.items + log.lines.count);
+        lines[log.lines.count] = line_of(stored.items + log.lines.count);
     }
     if (stored.count > count_max) {
         log.next = lines[count_max - 1].number;

@@ -215,7 +215,7 @@ static struct status explain_absence(const struct show *show)
 static struct status read_messages(struct record_page *page)
 {
     struct show *show = (struct show *)page;
-    struct codec_list *list = &page->view.records;
+    union list_of_rpc_record *list = &page->view.records;
     const struct rpc_record *rows = list->items;
     struct archive_reach *reach = &page->job.reach;
     archive_reach_cover(reach, show->asked.mid != 0 ? ARCHIVE_MAIL : ARCHIVE_ALL, 0, 0);

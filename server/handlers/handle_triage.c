@@ -6,6 +6,7 @@
 
 #include "alerts/alert_text.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "campaign/triage_identify.h"
 #include "campaign/triage_wave.h"
 #include "campaign/wave_case.h"
@@ -21,7 +22,7 @@
 #include "search/reads.h"
 
 /* How far the time of a reported mail may be from that of its lines. */
-#define MAIL_SLACK_MS (26 * REPORT_HOUR_MS)
+#define MAIL_SLACK_MS (26 * HOUR_MS)
 
 struct triage_job {
     struct read_job read; /* First. */
@@ -50,15 +51,15 @@ static void note_gaps_around(struct triage_job *job)
 
 static void add_guess(struct triage_job *job, const char *code)
 {
-    struct codec_list *guesses = &job->view.guesses;
+    union list_of_rpc_triage_guess *guesses = &job->view.guesses;
     if (guesses->count < TRIAGE_GUESSES_MAX) {
-        ((struct rpc_triage_guess *)guesses->items)[guesses->count++] =
-            (struct rpc_triage_guess){.code = slice_of(code)};
+        guesses->items[guesses->count++] = (struct rpc_triage_guess){.code = slice_of(code)};
     }
 }
 
 /* Those of the reports that hold the reported mail. Its own words are no comment. */
-static struct codec_list list_comments(const struct rpc_triage *triage, struct arena *arena)
+static union list_of_rpc_report_comment list_comments(const struct rpc_triage *triage,
+                                                      struct arena *arena)
 {
     const struct rpc_reported_mail *mails = triage->mails.items;
     struct rpc_report_comment *all = arena_alloc(arena, triage->reported, sizeof *all);
@@ -68,7 +69,7 @@ static struct codec_list list_comments(const struct rpc_triage *triage, struct a
             all[count++] = (struct rpc_report_comment){mails[i].from, mails[i].comment};
         }
     }
-    return (struct codec_list){all, count};
+    return (union list_of_rpc_report_comment){.items = all, .count = count};
 }
 
 static struct status run(struct read_job *read)

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "alerts/watch_set.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
@@ -24,10 +25,10 @@ _Static_assert(RPC_WATCHES_MAX == STORE_WATCHES_MAX &&
                    RPC_WATCH_SEARCH_SIZE_MAX == STORE_WATCH_SEARCH_SIZE_MAX,
                "the state takes what a caller may give");
 
-static bool has_watch(struct codec_list watches, struct slice name)
+static bool has_watch(union list_of_watch_view watches, struct slice name)
 {
     for (size_t i = 0; i < watches.count; i++) {
-        if (slice_equal(((const struct watch_view *)watches.items)[i].name, name)) {
+        if (slice_equal(watches.items[i].name, name)) {
             return true;
         }
     }
@@ -59,14 +60,14 @@ static struct status check_name(struct slice name)
 
 static struct status check_space(struct call *call, const struct watch_add *add)
 {
-    struct codec_list watches;
+    union list_of_watch_view watches;
     const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (failed(status)) {
         return status;
     }
     uint64_t count = add->indicators.count;
     for (size_t i = 0; i < watches.count; i++) {
-        count += ((const struct watch_view *)watches.items)[i].indicator_count;
+        count += watches.items[i].indicator_count;
     }
     if (has_watch(watches, add->name)) {
         return fail_as(STATUS_REFUSED, CODED_WATCH_EXISTS());
@@ -112,7 +113,7 @@ static struct slice describe_list(struct arena *arena, size_t count, struct watc
 }
 
 static struct status propose_watch(struct call *call, struct watch_add watch, struct slice message,
-                                   struct codec_list notes)
+                                   union list_of_rpc_note notes)
 {
     struct command command = {.type = COMMAND_WATCH_ADD, .body.watch_add = watch};
     const struct status status = check_space(call, &watch);
@@ -177,7 +178,7 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
     if (watch.search.size == 0) {
         return propose_watch(call, watch,
                              describe_list(&call->arena, watch.indicators.count, skipped),
-                             (struct codec_list){0});
+                             (union list_of_rpc_note){0});
     }
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = watch.search};
     struct watch_job *job = reads_create(call, &kind, sizeof *job);
@@ -191,9 +192,10 @@ static const char *const offered[][2] = {
     {"harmful-sites", "class:\"web threat\" result:allowed"},
     {"outgoing-threats", "class:outgoing class:threat"},
 };
-#define OFFERED_COUNT (sizeof offered / sizeof offered[0])
+#define OFFERED_COUNT COUNT(offered)
 
-static struct codec_list list_offers(struct codec_list watches, struct arena *arena)
+static union list_of_rpc_watch_offer list_offers(union list_of_watch_view watches,
+                                                 struct arena *arena)
 {
     struct rpc_watch_offer *offers = arena_alloc(arena, OFFERED_COUNT, sizeof *offers);
     size_t count = 0;
@@ -204,14 +206,14 @@ static struct codec_list list_offers(struct codec_list watches, struct arena *ar
         }
     }
     const bool has_own = watches.count + count > OFFERED_COUNT;
-    return (struct codec_list){offers, has_own ? 0 : count};
+    return (union list_of_rpc_watch_offer){.items = offers, .count = has_own ? 0 : count};
 }
 
 struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
     struct rpc_watch rows[RPC_WATCHES_MAX];
-    struct codec_list watches;
+    union list_of_watch_view watches;
     const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (failed(status)) {
         return status;
@@ -229,7 +231,7 @@ struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
             .created_by = all[i].created_by,
         };
     }
-    const struct rpc_watches answer = {{rows, watches.count},
+    const struct rpc_watches answer = {{.items = rows, .count = watches.count},
                                        daemon_freshness(call->daemon, call->options.stale),
                                        list_offers(watches, &call->arena)};
     return call_reply(call, &answer);
@@ -237,7 +239,7 @@ struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
 
 struct status handle_watch_remove(struct call *call, const struct rpc_name *in)
 {
-    struct codec_list watches;
+    union list_of_watch_view watches;
     struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (!failed(status) && !has_watch(watches, in->name)) {
         status = fail_as(STATUS_NOT_FOUND, CODED_WATCH_UNKNOWN());

@@ -7,7 +7,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 #include "store/command.h"
 #include "store/web_access.h"
 

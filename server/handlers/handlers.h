@@ -14,8 +14,9 @@
 
 #include "base/slice.h"
 #include "base/status.h"
-#include "protocol/mailbox_removal.h"
 #include "protocol/methods.h"
+#include "protocol/schema/alerts.h"
+#include "protocol/schema/removal.h"
 
 struct call;
 struct contained_mail;

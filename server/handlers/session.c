@@ -17,6 +17,7 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "base/units.h"
 #include "catalogue/access.h"
 #include "catalogue/cluster.h"
 #include "catalogue/refusals.h"
@@ -24,17 +25,17 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/methods.h"
-#include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/resume.h"
+#include "protocol/schema/web.h"
 #include "store/command.h"
 #include "store/directory.h"
 #include "token_call.h"
 
 #define WAIT_MAX_S 60U
-#define ORIGIN_ADDRESS_SIZE_MAX 50U      /* In an origin; the longest address has 45 bytes. */
-#define STRIKE_LIFE_MS UINT64_C(3600000) /* After that long a wrong password is forgotten. */
-#define DOUBLED_MAX 6U                   /* 2^6 s is more than WAIT_MAX_S. */
+#define ORIGIN_ADDRESS_SIZE_MAX 50U /* In an origin; the longest address has 45 bytes. */
+#define STRIKE_LIFE_MS HOUR_MS      /* After that long a wrong password is forgotten. */
+#define DOUBLED_MAX 6U              /* 2^6 s is more than WAIT_MAX_S. */
 
 /* ---- The table ---- */
 

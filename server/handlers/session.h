@@ -15,6 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/units.h"
 #include "password.h"
 #include "protocol/protocol.h"
 #include "store/store.h"
@@ -23,7 +24,7 @@
 #define SESSION_IDLE_MS UINT64_C(1800000)
 #define SESSION_LIFE_MS UINT64_C(43200000)
 #define SESSION_CONFIRMED_MS UINT64_C(600000) /* How long a password that was given is good. */
-#define SESSION_INVITED_MS UINT64_C(3600000)
+#define SESSION_INVITED_MS HOUR_MS
 #define SESSION_VERIFIED_MS UINT64_C(600000) /* How long the directory's word is good. */
 #define SESSION_PER_NAME_MAX 16              /* The one used least recently makes room. */
 #define SESSION_STRIKES_MAX 1024             /* Wrong passwords that are remembered. */

@@ -11,6 +11,7 @@
 #include "access/access_note.h"
 #include "base/clock.h"
 #include "base/secret.h"
+#include "base/units.h"
 #include "catalogue/access.h"
 #include "catalogue/refusals.h"
 #include "node/call.h"
@@ -18,10 +19,11 @@
 #include "protocol/methods.h"
 #include "store/command.h"
 
-#define USE_EVERY_MS UINT64_C(3600000)
+#define USE_EVERY_MS HOUR_MS
 #define USES_MAX 8U
 
-static bool find(const struct call *call, struct codec_list tokens, struct api_token_view *out)
+static bool find(const struct call *call, union list_of_api_token_view tokens,
+                 struct api_token_view *out)
 {
     const struct api_token_view *all = tokens.items;
     uint8_t hash[STORE_HASH_SIZE];
@@ -37,7 +39,7 @@ static bool find(const struct call *call, struct codec_list tokens, struct api_t
 
 struct status token_call_find(struct call *call, struct api_token_view *out)
 {
-    struct codec_list tokens;
+    union list_of_api_token_view tokens;
     const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
     if (failed(status)) {
         return status;
@@ -53,7 +55,7 @@ static void name_caller(struct call *call, const struct api_token_view *token)
 
 static void note_invalid(struct call *call)
 {
-    struct codec_list revoked;
+    union list_of_api_token_view revoked;
     struct api_token_view token;
     if (!failed(store_revoked_tokens(call->daemon->store, &call->arena, &revoked)) &&
         find(call, revoked, &token)) {

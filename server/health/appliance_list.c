@@ -6,17 +6,18 @@
 #include "appliance_list.h"
 
 #include "arrivals.h"
+#include "base/units.h"
 #include "store/appliance.h"
 #include "store/entry.h"
 
 /* As long as a habit lasts. After that the feed is taken to be retired. */
-#define FEED_SILENCE_MAX_MS (14 * UINT64_C(86400000))
+#define FEED_SILENCE_MAX_MS (14 * DAY_MS)
 /* An appliance may push its files only once a day. */
-#define FEED_ACTIVE_MS (25 * UINT64_C(3600000))
+#define FEED_ACTIVE_MS (25 * HOUR_MS)
 
 _Static_assert(STORE_APPLIANCE_SOURCES_MAX <= RPC_APPLIANCE_LOGS_MAX, "all can be silent");
 
-static const struct member *find_member(const struct codec_list *members, struct slice serial)
+static const struct member *find_member(const union list_of_member *members, struct slice serial)
 {
     const struct member *items = members->items;
     for (size_t i = 0; i < members->count; i++) {
@@ -72,8 +73,9 @@ static bool is_active_feed(const struct appliance_view *view, const struct sourc
 typedef bool source_filter(const struct appliance_view *view, const struct source_view *source,
                            uint64_t now_ms);
 
-static struct codec_list list_sources(struct arena *arena, const struct appliance_view *view,
-                                      uint64_t now_ms, source_filter *is_wanted)
+static union list_of_rpc_silent_log list_sources(struct arena *arena,
+                                                 const struct appliance_view *view, uint64_t now_ms,
+                                                 source_filter *is_wanted)
 {
     const struct source_view *sources = view->sources.items;
     struct rpc_silent_log *logs = arena_alloc(arena, view->sources.count, sizeof *logs);
@@ -84,10 +86,10 @@ static struct codec_list list_sources(struct arena *arena, const struct applianc
                                                     sources[i].feed, sources[i].last_arrival_ms};
         }
     }
-    return (struct codec_list){.items = logs, .count = count};
+    return (union list_of_rpc_silent_log){.items = logs, .count = count};
 }
 
-static const char *state_of(const struct appliance_view *view, struct codec_list silent,
+static const char *state_of(const struct appliance_view *view, union list_of_rpc_silent_log silent,
                             uint64_t now_ms)
 {
     const struct rpc_silent_log *logs = silent.items;
@@ -104,7 +106,7 @@ static const char *state_of(const struct appliance_view *view, struct codec_list
 
 bool appliance_is_silent(const struct rpc_appliance *appliance)
 {
-    return slice_equal(appliance->state, slice_of("silent"));
+    return slice_equal(appliance->state, slice_of(APPLIANCE_STATE_SILENT));
 }
 
 bool appliance_is_wholly_silent(const struct rpc_appliance *appliance, uint64_t now_ms)
@@ -113,10 +115,10 @@ bool appliance_is_wholly_silent(const struct rpc_appliance *appliance, uint64_t 
 }
 
 struct status appliance_list(struct store *store, struct arena *arena, uint64_t now_ms,
-                             struct codec_list *out)
+                             union list_of_rpc_appliance *out)
 {
     struct codec_list stored;
-    struct codec_list members;
+    union list_of_member members;
     struct entries_view entries;
     struct status status = store_appliances(store, arena, now_ms, &stored);
     status = failed(status) ? status : store_members(store, arena, &members);
@@ -132,7 +134,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
         const struct appliance_view *view = &views[i];
         const struct member *member = find_member(&members, view->serial);
         struct slice logged_name = view->host.size > 0 ? view->host : view->serial;
-        struct codec_list silent = list_sources(arena, view, now_ms, is_silent_alone);
+        union list_of_rpc_silent_log silent = list_sources(arena, view, now_ms, is_silent_alone);
         rows[i] = (struct rpc_appliance){
             .serial = view->serial,
             .name = member != NULL ? member->name : logged_name,
@@ -151,6 +153,6 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
             .feeds = list_sources(arena, view, now_ms, is_active_feed),
         };
     }
-    *out = (struct codec_list){.items = rows, .count = stored.count};
+    *out = (union list_of_rpc_appliance){.items = rows, .count = stored.count};
     return OK;
 }

@@ -11,7 +11,7 @@
 
 /* A list of struct rpc_appliance, by serial number. */
 MUST_USE struct status appliance_list(struct store *store, struct arena *arena, uint64_t now_ms,
-                                      struct codec_list *out);
+                                      union list_of_rpc_appliance *out);
 
 /* One kind of its logs, or all. */
 bool appliance_is_silent(const struct rpc_appliance *appliance);

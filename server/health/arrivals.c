@@ -5,22 +5,24 @@
  */
 #include "arrivals.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/crc32c.h"
+#include "base/units.h"
 #include "node/daemon.h"
 #include "store/appliance.h"
 #include "store/command.h"
 
 #define PROPOSE_EVERY_MS 2000
 /* Older lines are an import. A day leaves room for a wrong time zone. */
-#define CURRENT_AGE_MAX_MS UINT64_C(86400000)
+#define CURRENT_AGE_MAX_MS DAY_MS
 
 _Static_assert(RPC_APPLIANCES_MAX == STORE_APPLIANCES_MAX, "appliance.list shows all of them");
 _Static_assert(RPC_FEED_SOURCE_SIZE_MAX == STORE_FEED_SIZE_MAX, "a feed's name is stored whole");
 
 /* The index is the bit in the state: never reordered. */
 static const char *const log_names[] = {"other", "mail_logs", "cef", "access", "scanner"};
-#define LOG_COUNT (sizeof log_names / sizeof log_names[0])
+#define LOG_COUNT COUNT(log_names)
 
 static uint64_t bit_of_feed(struct slice feed)
 {
@@ -42,7 +44,7 @@ const char *arrivals_log_name(uint64_t log)
     return log_names[0];
 }
 
-struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs)
+union codec_texts arrivals_log_names(struct arena *arena, uint64_t logs)
 {
     struct slice *names = arena_alloc(arena, LOG_COUNT, sizeof *names);
     size_t count = 0;
@@ -51,7 +53,7 @@ struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs)
             names[count++] = slice_of(log_names[i]);
         }
     }
-    return (struct codec_list){.items = names, .count = count};
+    return (union codec_texts){.items = names, .count = count};
 }
 
 static struct arrival *find(struct arrivals *arrivals, struct slice serial)

@@ -68,6 +68,6 @@ void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t mo
 const char *arrivals_log_name(uint64_t log);
 
 /* The names of the kinds of log whose bits are set, as texts. */
-struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs);
+union codec_texts arrivals_log_names(struct arena *arena, uint64_t logs);
 
 #endif

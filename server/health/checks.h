@@ -13,6 +13,7 @@
 #include <sys/types.h>
 
 #include "base/arena.h"
+#include "base/units.h"
 #include "https/http_trace.h"
 #include "node/disk_watch.h"
 #include "protocol/protocol.h"
@@ -82,7 +83,7 @@ void checks_path(struct findings *findings, const struct path_seen *seen);
 
 /* ---- The node ---- */
 
-#define CHECKS_CERTIFICATE_WARNING_MS (UINT64_C(30) * 86400000)
+#define CHECKS_CERTIFICATE_WARNING_MS (30 * DAY_MS)
 
 struct certificate_seen {
     const char *subject;

@@ -52,10 +52,10 @@ void host_duties_note(struct host_duties *duties, const struct rpc_host *report,
     (void)slice_to_text(report->key_file, duties->key_file, sizeof duties->key_file);
     duties->heard_at_ms = now_ms;
     duties->told = *report;
-    duties->told.state = slice_of("reported");
+    duties->told.state = slice_of(HOST_STATE_REPORTED);
     duties->told.key_file = slice_of(duties->key_file);
-    duties->told.services = (struct codec_list){0};
-    duties->told.channels = (struct codec_list){0};
+    duties->told.services = (union list_of_rpc_service){0};
+    duties->told.channels = (union list_of_rpc_channel){0};
 }
 
 /* The place of that name, or else the one that expires first. */
@@ -106,8 +106,8 @@ struct status host_duties_note_backups(struct host_duties *duties,
     return OK;
 }
 
-static struct codec_list view_services(const struct host_duties *duties, uint64_t alarm_ms,
-                                       struct arena *arena)
+static union list_of_rpc_service view_services(const struct host_duties *duties, uint64_t alarm_ms,
+                                               struct arena *arena)
 {
     struct rpc_service *rows = arena_alloc(arena, duties->service_count, sizeof *rows);
     for (size_t i = 0; i < duties->service_count; i++) {
@@ -116,16 +116,16 @@ static struct codec_list view_services(const struct host_duties *duties, uint64_
             service->down_since_ms != 0 && duties->heard_at_ms - service->down_since_ms < alarm_ms;
         rows[i] = (struct rpc_service){
             .unit = slice_of(service->unit),
-            .state = slice_of(is_starting ? "starting" : service->state),
+            .state = slice_of(is_starting ? SERVICE_STATE_STARTING : service->state),
             .outdated = service->outdated_since_ms != 0 &&
                         duties->heard_at_ms - service->outdated_since_ms >= alarm_ms,
         };
     }
-    return (struct codec_list){rows, duties->service_count};
+    return (union list_of_rpc_service){.items = rows, .count = duties->service_count};
 }
 
-static struct codec_list view_channels(const struct host_duties *duties, uint64_t now_ms,
-                                       struct arena *arena)
+static union list_of_rpc_channel view_channels(const struct host_duties *duties, uint64_t now_ms,
+                                               struct arena *arena)
 {
     struct rpc_channel *rows = arena_alloc(arena, RPC_HOST_CHANNELS_MAX, sizeof *rows);
     size_t count = 0;
@@ -134,7 +134,7 @@ static struct codec_list view_channels(const struct host_duties *duties, uint64_
             rows[count++] = duties->channels[i].told;
         }
     }
-    return (struct codec_list){rows, count};
+    return (union list_of_rpc_channel){.items = rows, .count = count};
 }
 
 struct rpc_host host_duties_view(const struct host_duties *duties, uint64_t alarm_s,
@@ -142,12 +142,12 @@ struct rpc_host host_duties_view(const struct host_duties *duties, uint64_t alar
 {
     struct rpc_host view = {0};
     if (alarm_s == 0) {
-        view.state = slice_of("unwatched");
+        view.state = slice_of(HOST_STATE_UNWATCHED);
     } else if (duties->heard_at_ms != 0 &&
                now_ms - duties->heard_at_ms > HOST_SILENCE_MS + 1000 * alarm_s) {
-        view.state = slice_of("silent");
+        view.state = slice_of(HOST_STATE_SILENT);
     } else if (duties->told.state.size == 0) {
-        view.state = slice_of("awaited");
+        view.state = slice_of(HOST_STATE_AWAITED);
     } else {
         view = duties->told;
         view.services = view_services(duties, 1000 * alarm_s, arena);

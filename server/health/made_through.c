@@ -75,7 +75,8 @@ static struct slice sentence(struct arena *arena, const char *what, struct name_
                                            what, SLICE_ARG(list.text), SLICE_ARG(more), command);
 }
 
-static struct slice name_operators(const struct inquiry *inquiry, struct codec_list operators)
+static struct slice name_operators(const struct inquiry *inquiry,
+                                   union list_of_operator_view operators)
 {
     const struct operator_view *all = operators.items;
     struct name_list list = {0};
@@ -91,7 +92,7 @@ static struct slice name_operators(const struct inquiry *inquiry, struct codec_l
     return sentence(inquiry->arena, "Users or passwords", list, "user remove NAME");
 }
 
-static struct slice name_tokens(const struct inquiry *inquiry, struct codec_list tokens)
+static struct slice name_tokens(const struct inquiry *inquiry, union list_of_join_token_view tokens)
 {
     const struct join_token_view *all = tokens.items;
     struct name_list list = {0};
@@ -105,7 +106,8 @@ static struct slice name_tokens(const struct inquiry *inquiry, struct codec_list
     return sentence(inquiry->arena, "Join tokens", list, "cluster token revoke ID");
 }
 
-static struct slice name_api_tokens(const struct inquiry *inquiry, struct codec_list tokens)
+static struct slice name_api_tokens(const struct inquiry *inquiry,
+                                    union list_of_api_token_view tokens)
 {
     const struct api_token_view *all = tokens.items;
     struct name_list list = {0};
@@ -121,9 +123,9 @@ struct slice made_through(struct store *store, struct arena *arena, struct slice
 {
     const struct audit_filter newest = {.newest_first = true};
     struct inquiry inquiry = {.arena = arena, .node = node};
-    struct codec_list operators = {0};
-    struct codec_list tokens = {0};
-    struct codec_list api_tokens = {0};
+    union list_of_operator_view operators = {0};
+    union list_of_join_token_view tokens = {0};
+    union list_of_api_token_view api_tokens = {0};
     uint64_t older = 0;
     if (failed(store_operators(store, arena, &operators)) ||
         failed(store_join_tokens(store, arena, &tokens)) ||

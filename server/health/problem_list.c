@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 /* "problem.disk_full" is sent as "disk_full". */
@@ -16,16 +17,16 @@ static const char *without_family(const char *code)
 }
 
 #define TEXT(name) coded_argument_slice(#name, values->name),
-#define COUNT(name) coded_argument_count(#name, values->name),
+#define NUMBER(name) coded_argument_count(#name, values->name),
 #define TIME(name) coded_argument_time(#name, values->name),
 #define PHRASE(name) coded_argument_string(#name, without_family(values->name)),
 
 static struct coded coded_of(struct arena *arena, const char *code,
                              const struct problem_values *values)
 {
-    struct coded_argument all[] = {HOLES(TEXT, COUNT, TIME, PHRASE)};
+    struct coded_argument all[] = {HOLES(TEXT, NUMBER, TIME, PHRASE)};
     size_t count = 0;
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < COUNT(all); i++) {
         const struct coded_value value = all[i].value;
         if (values->cause.text.size > 0 && slice_is(value.name, "reason")) {
             all[count++] = coded_argument_coded("reason", &values->cause);

@@ -14,13 +14,13 @@
 
 /* Every hole that a problem or a phrase has. The names are part of the RPC. */
 /* clang-format off */
-#define HOLES(TEXT, COUNT, TIME, PHRASE) \
+#define HOLES(TEXT, NUMBER, TIME, PHRASE) \
     TEXT(node) TEXT(other) TEXT(name) TEXT(id) TEXT(feed) TEXT(note) TEXT(scope) TEXT(version) \
     TEXT(other_version) TEXT(organisation) TEXT(other_organisation) TEXT(first_month) \
     TEXT(last_month) TEXT(kind) TEXT(log) TEXT(region) TEXT(other_region) TEXT(through) \
-    TEXT(state) TEXT(error_code) TEXT(reason) TEXT(detail) TEXT(said) COUNT(count) COUNT(total) \
-    COUNT(limit) COUNT(days) COUNT(hours) COUNT(percent) COUNT(mib) COUNT(other_mib) \
-    COUNT(inodes) COUNT(number) COUNT(other_number) TIME(at) TIME(from) TIME(until) TIME(now) \
+    TEXT(state) TEXT(error_code) TEXT(reason) TEXT(detail) TEXT(said) NUMBER(count) NUMBER(total) \
+    NUMBER(limit) NUMBER(days) NUMBER(hours) NUMBER(percent) NUMBER(mib) NUMBER(other_mib) \
+    NUMBER(inodes) NUMBER(number) NUMBER(other_number) TIME(at) TIME(from) TIME(until) TIME(now) \
     TIME(first_day) TIME(last_day) TIME(today) PHRASE(part) PHRASE(more) PHRASE(advice)
 /* clang-format on */
 

@@ -206,7 +206,8 @@ static void look_at_damaged_files(const struct daemon *daemon, struct problem_li
 static void look_at_member(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_member *member)
 {
-    if (!slice_is(member->standing, "member") && !slice_is(member->standing, "joining")) {
+    if (!slice_is(member->standing, NODE_STANDING_MEMBER) &&
+        !slice_is(member->standing, NODE_STANDING_JOINING)) {
         return;
     }
     const struct neighbour *told =
@@ -218,8 +219,9 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
     if (member->damage.size > 0) {
         add(list, CODE_PROBLEM_MEMBER_DAMAGED,
             VALUES(.node = member->name, .reason = member->damage,
-                   .advice = slice_is(member->quarantine, "told") ? CODE_PHRASE_REBUILD_THERE
-                                                                  : CODE_PHRASE_BEING_REBUILT));
+                   .advice = slice_is(member->quarantine, REBUILD_STEP_TOLD)
+                                 ? CODE_PHRASE_REBUILD_THERE
+                                 : CODE_PHRASE_BEING_REBUILT));
     } else if (told != NULL && told->suspended) {
         /* It answers, and has said why it is silent otherwise. */
     } else if (daemon_leads(daemon) && !member->self &&
@@ -286,7 +288,7 @@ static void look_at_clocks(struct daemon *daemon, struct problem_list *list,
 /* 0 if it is not known. */
 static uint64_t store_size_max_mib_of(const struct daemon *daemon, const struct rpc_member *member)
 {
-    if (!slice_is(member->standing, "member")) {
+    if (!slice_is(member->standing, NODE_STANDING_MEMBER)) {
         return 0;
     }
     if (member->self) {
@@ -392,22 +394,24 @@ static void look_at_store(struct daemon *daemon, struct problem_list *list,
 }
 
 /* Without a quorum nothing can arrive, which says nothing about the appliances. */
-static struct codec_list appliances_to_judge(struct daemon *daemon, struct arena *arena,
-                                             const struct rpc_cluster_status *view)
+static union list_of_rpc_appliance appliances_to_judge(struct daemon *daemon, struct arena *arena,
+                                                       const struct rpc_cluster_status *view)
 {
-    struct codec_list appliances;
+    union list_of_rpc_appliance appliances;
     bool is_known = daemon->store != NULL && view->quorum &&
                     !failed(appliance_list(daemon->store, arena, clock_now_ms(), &appliances));
-    return is_known ? appliances : (struct codec_list){0};
+    return is_known ? appliances : (union list_of_rpc_appliance){0};
 }
 
 /* Events are worded like problems, and are added after them. */
 static void part_events(struct rpc_cluster_status *view)
 {
     struct rpc_problem *items = view->problems.items;
-    while (view->problems.count > 0 && slice_is(items[view->problems.count - 1].about, "event")) {
+    while (view->problems.count > 0 &&
+           slice_is(items[view->problems.count - 1].about, PROBLEM_ABOUT_EVENT)) {
         view->problems.count--;
-        view->events = (struct codec_list){&items[view->problems.count], view->events.count + 1};
+        view->events = (union list_of_rpc_problem){.items = &items[view->problems.count],
+                                                   .count = view->events.count + 1};
     }
 }
 
@@ -456,7 +460,7 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     list.about = "host";
     problems_hosts(&list, out);
     list.about = "appliances";
-    struct codec_list appliances = appliances_to_judge(daemon, arena, out);
+    union list_of_rpc_appliance appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances, clock_now_ms());
     problems_feeds(daemon, &list);
     problems_gaps(daemon, &list);
@@ -465,8 +469,9 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_mail(daemon, &list, out);
     list.about = "event";
     problems_widenings(daemon, &list);
-    out->problems = (struct codec_list){.items = list.items, .count = list.count};
+    out->problems = (union list_of_rpc_problem){.items = list.items, .count = list.count};
     part_events(out);
-    out->not_storing = slice_of(
-        leave_is_out(daemon) ? "left" : problems_not_storing(out, appliances, clock_now_ms()));
+    out->not_storing =
+        slice_of(leave_is_out(daemon) ? NOT_STORING_LEFT
+                                      : problems_not_storing(out, appliances, clock_now_ms()));
 }

@@ -5,6 +5,7 @@
  */
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "catalogue/safeguards.h"
 #include "cluster/doubt.h"
@@ -16,7 +17,6 @@
 #include "views.h"
 
 #define KEY_PATIENCE_MS 60000U /* For a rotation of the cluster key. */
-#define DAY_MS UINT64_C(86400000)
 #define TOKENS_LISTED_MAX 10U
 
 static const char *end_of(unsigned days)
@@ -41,14 +41,14 @@ void problem_certificate(struct problem_list *list, const char *code, const char
 /* A token that was made for a week is no problem on its first day, nor one that nobody has missed for a week. */
 static void add_ending_tokens(struct daemon *daemon, struct problem_list *list)
 {
-    struct codec_list tokens = {0};
+    union list_of_api_token_view tokens = {0};
     const uint64_t now_ms = clock_now_ms();
     const size_t end = list->count + TOKENS_LISTED_MAX;
     if (failed(store_api_tokens(daemon->store, list->arena, &tokens))) {
         return;
     }
     for (size_t i = 0; i < tokens.count && list->count < end; i++) {
-        const struct api_token_view *token = (const struct api_token_view *)tokens.items + i;
+        const struct api_token_view *token = tokens.items + i;
         const uint64_t until_ms = token->expires_at_ms;
         const unsigned days = renewal_warning_days(until_ms, now_ms);
         const bool is_early = days > 1 && token->created_at_ms + 2 * DAY_MS * days > until_ms;
@@ -64,7 +64,7 @@ static void add_ending_tokens(struct daemon *daemon, struct problem_list *list)
 void problems_certificates(struct daemon *daemon, struct problem_list *list)
 {
     struct cluster_view cluster;
-    struct codec_list operators;
+    union list_of_operator_view operators;
     uint64_t not_after_ms = 0;
     if (daemon->store == NULL) {
         return;
@@ -107,7 +107,7 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
 {
     struct credential_view credential = {0};
     char missing[FEATURE_MISSING_SIZE];
-    bool enabled = !slice_is(view->export.enabled, "no");
+    bool enabled = !slice_is(view->export.enabled, EXPORT_ENABLED_NO);
     if (daemon->store == NULL) {
         return;
     }

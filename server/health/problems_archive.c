@@ -6,11 +6,10 @@
  */
 #include "archive/archiver.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "problem_list.h"
 #include "retention/deletion_rules.h"
 #include "store/archive.h"
-
-#define HOUR_MS UINT64_C(3600000)
 
 /* A restart of OpenSearch is no problem yet. */
 #define QUIET_MS 60000U

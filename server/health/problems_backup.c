@@ -6,12 +6,13 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/hosts.h"
 #include "problem_list.h"
 #include "store/command.h"
 
 /* The clocks of members may differ by this much before a backup counts as dated in the future. */
-#define FUTURE_MS UINT64_C(3600000)
+#define FUTURE_MS HOUR_MS
 
 static const char *key_state(const struct cluster_view *cluster, const struct backup_view *backup)
 {
@@ -58,9 +59,8 @@ static bool is_overdue(const struct daemon *daemon, uint64_t since_ms)
 /* A new cluster gets time for its first night, and one without records has little to lose. */
 static bool is_first_overdue(const struct daemon *daemon, const struct rpc_cluster_status *view)
 {
-    const struct rpc_member *members = view->members.items;
     for (size_t i = 0; i < view->members.count; i++) {
-        if (is_overdue(daemon, members[i].since_ms)) {
+        if (is_overdue(daemon, view->members.items[i].since_ms)) {
             return view->export.produced > 0;
         }
     }
@@ -73,17 +73,17 @@ static void look_at_snapshot(const struct daemon *daemon, struct problem_list *l
     struct rpc_backup *backup = &view->backup;
     topic(list, "backup");
     if (backup->saved_at_ms == 0) {
-        backup->state = slice_of("none");
+        backup->state = slice_of(BACKUP_AGE_NONE);
         if (is_first_overdue(daemon, view)) {
             add(list, CODE_PROBLEM_NO_BACKUP, NULL);
         }
     } else if (!is_overdue(daemon, backup->saved_at_ms)) {
-        backup->state = slice_of("recent");
+        backup->state = slice_of(BACKUP_AGE_RECENT);
     } else if (is_in_future(backup->saved_at_ms)) {
-        backup->state = slice_of("overdue");
+        backup->state = slice_of(BACKUP_AGE_OVERDUE);
         add(list, CODE_PROBLEM_BACKUP_IN_FUTURE, VALUES(.at = backup->saved_at_ms));
     } else {
-        backup->state = slice_of("overdue");
+        backup->state = slice_of(BACKUP_AGE_OVERDUE);
         add(list,
             backup->node.size > 0 ? CODE_PROBLEM_BACKUP_OVERDUE : CODE_PROBLEM_BACKUP_HOST_GONE,
             VALUES(.at = backup->saved_at_ms, .node = backup->node));
@@ -107,7 +107,8 @@ static void look_at_copy(const struct daemon *daemon, struct problem_list *list,
     topic(list, "backup-copy");
     if (backup->copied_at_ms == 0) {
         add(list, CODE_PROBLEM_BACKUP_NOT_COPIED, NULL);
-    } else if (is_overdue(daemon, backup->copied_at_ms) && slice_is(backup->state, "recent")) {
+    } else if (is_overdue(daemon, backup->copied_at_ms) &&
+               slice_is(backup->state, BACKUP_AGE_RECENT)) {
         add(list, CODE_PROBLEM_COPY_OVERDUE, VALUES(.at = backup->copied_at_ms));
     }
 }
@@ -121,7 +122,7 @@ static bool has_host(const struct rpc_cluster_status *view, const struct backup_
         if (!slice_equal(members[i].name, backup->saved_on)) {
             continue;
         }
-        if (!slice_is(members[i].standing, "removed")) {
+        if (!slice_is(members[i].standing, NODE_STANDING_REMOVED)) {
             is_named = true;
         } else if (members[i].since_ms > backup->saved_at_ms) {
             return false;

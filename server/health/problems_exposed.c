@@ -32,12 +32,12 @@ static bool count_secret(struct exposed *exposed, struct slice name, struct slic
 
 static void add_clients(struct daemon *daemon, struct problem_list *list, struct exposed *exposed)
 {
-    struct codec_list all = {0};
+    union list_of_credential_view all = {0};
     if (failed(store_credentials(daemon->store, list->arena, &all))) {
         return;
     }
     for (size_t i = 0; i < all.count; i++) {
-        const struct credential_view *one = (const struct credential_view *)all.items + i;
+        const struct credential_view *one = all.items + i;
         struct member back;
         if (count_secret(exposed, one->name, one->exposed_to)) {
             const bool is_back =
@@ -63,7 +63,7 @@ static void add_appliances(struct daemon *daemon, struct problem_list *list,
         add(list, CODE_PROBLEM_APPLIANCE_KEY_EXPOSED, VALUES(.node = view.key_exposed_to));
     }
     for (size_t i = 0; i < view.entries.count; i++) {
-        const struct appliance_entry *one = (const struct appliance_entry *)view.entries.items + i;
+        const struct appliance_entry *one = view.entries.items + i;
         if (count_secret(exposed, one->access.name, one->exposed_to)) {
             topic_of(list, "appliance_password", one->access.name);
             add(list, CODE_PROBLEM_PASSWORD_EXPOSED,

@@ -7,13 +7,14 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/gaps.h"
 #include "problem_list.h"
-#include "protocol/gap_messages.h"
+#include "protocol/schema/gaps.h"
 #include "store/gaps.h"
 
 /* A gap is a problem for a week after it last grew. Answers keep their notes. */
-#define GAP_NEW_MS (7 * UINT64_C(86400000))
+#define GAP_NEW_MS (7 * DAY_MS)
 
 /* The other gaps are only counted. */
 #define GAP_PROBLEMS_MAX 10U

@@ -38,10 +38,10 @@ static void look_at_services(struct problem_list *list, const struct rpc_member 
     struct unit_names stopped = {0};
     struct unit_names outdated = {0};
     for (size_t i = 0; i < member->host.services.count; i++) {
-        if (slice_is(services[i].state, "missing")) {
+        if (slice_is(services[i].state, SERVICE_STATE_MISSING)) {
             name_unit(list->arena, &missing, services[i].unit);
-        } else if (slice_is(services[i].state, "stopped") ||
-                   slice_is(services[i].state, "failed")) {
+        } else if (slice_is(services[i].state, SERVICE_STATE_STOPPED) ||
+                   slice_is(services[i].state, SERVICE_STATE_FAILED)) {
             name_unit(list->arena, &stopped, services[i].unit);
         } else if (services[i].outdated) {
             name_unit(list->arena, &outdated, services[i].unit);
@@ -67,9 +67,8 @@ static void look_at_services(struct problem_list *list, const struct rpc_member 
 
 static void look_at_channels(struct problem_list *list, const struct rpc_member *member)
 {
-    const struct rpc_channel *channels = member->host.channels.items;
     for (size_t i = 0; i < member->host.channels.count; i++) {
-        const struct rpc_channel *channel = &channels[i];
+        const struct rpc_channel *channel = &member->host.channels.items[i];
         if (channel->failing || channel->reason.size > 0) {
             list->topic = view_text(list->arena, "notices:%.*s:%.*s", SLICE_ARG(member->name),
                                     SLICE_ARG(channel->name));
@@ -81,10 +80,9 @@ static void look_at_channels(struct problem_list *list, const struct rpc_member 
 
 static uint64_t count_damaged(const struct rpc_kept_backups *kept)
 {
-    const struct rpc_kept_backup *backups = kept->backups.items;
     uint64_t count = 0;
     for (size_t i = 0; i < kept->backups.count; i++) {
-        count += slice_is(backups[i].state, "damaged");
+        count += slice_is(kept->backups.items[i].state, KEPT_STATE_DAMAGED);
     }
     return count;
 }
@@ -114,14 +112,13 @@ static void look_at_backups(struct problem_list *list, const struct rpc_member *
 
 void problems_hosts(struct problem_list *list, const struct rpc_cluster_status *view)
 {
-    const struct rpc_member *members = view->members.items;
     const size_t end = list->count + HOST_PROBLEMS_MAX;
     for (size_t i = 0; i < view->members.count; i++) {
-        const struct rpc_member *member = &members[i];
+        const struct rpc_member *member = &view->members.items[i];
         if (list->count >= end && !member->self) {
             continue;
         }
-        if (slice_is(member->host.state, "silent")) {
+        if (slice_is(member->host.state, HOST_STATE_SILENT)) {
             topic_of(list, "host", member->name);
             add(list, CODE_PROBLEM_HOST_SILENT, VALUES(.node = member->name));
         }

@@ -13,12 +13,13 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/imports.h"
 #include "store/appliance.h"
 #include "store/imports.h"
 
 /* An appliance that has no habit yet counts as sending for so long after an arrival. */
-#define LEARNING_ACTIVE_MS UINT64_C(3600000)
+#define LEARNING_ACTIVE_MS HOUR_MS
 
 /* A mail log is judged by its messages, so its unknown lines matter only if it has hardly any others. In the other
  * logs, each such line is a lost record. */
@@ -30,7 +31,7 @@
 #define SILENT_FEEDS_MAX 5
 
 /* A refusal is a problem for a week. Answers keep their notes. */
-#define REFUSED_TOLD_MS (7 * UINT64_C(86400000))
+#define REFUSED_TOLD_MS (7 * DAY_MS)
 
 static struct slice name_of(struct problem_list *list, const struct rpc_appliance *appliance)
 {
@@ -43,10 +44,9 @@ static struct slice name_of(struct problem_list *list, const struct rpc_applianc
 
 static bool is_not_understood(const struct rpc_appliance *appliance)
 {
-    const struct slice *logs = appliance->logs.items;
     uint64_t percent = NOT_UNDERSTOOD_PERCENT;
     for (size_t i = 0; i < appliance->logs.count; i++) {
-        if (slice_is(logs[i], "mail_logs")) {
+        if (slice_is(appliance->logs.items[i], "mail_logs")) {
             percent = NOT_UNDERSTOOD_MAIL_PERCENT;
         }
     }
@@ -137,7 +137,8 @@ static void add_silent_feeds(struct problem_list *list, const struct rpc_applian
     }
 }
 
-void problems_appliances(struct problem_list *list, struct codec_list appliances, uint64_t now_ms)
+void problems_appliances(struct problem_list *list, union list_of_rpc_appliance appliances,
+                         uint64_t now_ms)
 {
     const struct rpc_appliance *items = appliances.items;
     size_t silent_count = 0;
@@ -164,7 +165,8 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
     }
 }
 
-static void sum_recent(struct codec_list refused, uint64_t now_ms, struct problem_values *sum)
+static void sum_recent(union list_of_refused_period refused, uint64_t now_ms,
+                       struct problem_values *sum)
 {
     const struct refused_period *periods = refused.items;
     for (size_t i = 0; i < refused.count; i++) {
@@ -179,7 +181,7 @@ static void sum_recent(struct codec_list refused, uint64_t now_ms, struct proble
 static void add_refused(struct store *store, struct problem_list *list, uint64_t now_ms)
 {
     struct problem_values sum = {.from = UINT64_MAX};
-    struct codec_list refused;
+    union list_of_refused_period refused;
     for (unsigned is_web = 0;
          is_web < 2 && !failed(store_refused(store, list->arena, is_web, &refused)); is_web++) {
         sum_recent(refused, now_ms, &sum);
@@ -231,8 +233,8 @@ static bool disks_refuse(const struct rpc_cluster_status *view)
     size_t voter_count = 0;
     size_t refusing_count = 0;
     for (size_t i = 0; i < view->members.count; i++) {
-        bool votes = slice_is(members[i].role, "voter");
-        member_count += !slice_is(members[i].standing, "removed");
+        bool votes = slice_is(members[i].role, RAFT_ROLE_VOTER);
+        member_count += !slice_is(members[i].standing, NODE_STANDING_REMOVED);
         voter_count += votes;
         refusing_count += votes && cannot_write(view, members[i].name);
     }
@@ -241,7 +243,7 @@ static bool disks_refuse(const struct rpc_cluster_status *view)
 }
 
 /* One is silent, and no other is known to be sending or in a usual pause. */
-static bool all_are_silent(struct codec_list appliances, uint64_t now_ms)
+static bool all_are_silent(union list_of_rpc_appliance appliances, uint64_t now_ms)
 {
     const struct rpc_appliance *items = appliances.items;
     bool any = false;
@@ -257,7 +259,7 @@ static bool all_are_silent(struct codec_list appliances, uint64_t now_ms)
 }
 
 const char *problems_not_storing(const struct rpc_cluster_status *view,
-                                 struct codec_list appliances, uint64_t now_ms)
+                                 union list_of_rpc_appliance appliances, uint64_t now_ms)
 {
     if (disks_refuse(view) || has_failure(view, "writers", slice_of(""))) {
         return "disk";

@@ -12,18 +12,20 @@
 #define SERVER_PROBLEMS_INTAKE_H
 
 #include "problem_list.h"
+#include "protocol/schema/appliances.h"
 
 /* So many silent appliances are a problem each. The others share one, so that they all fit. */
 #define PROBLEMS_SILENT_MAX 20
 
 /* Add the problems of `appliances` (struct rpc_appliance). */
-void problems_appliances(struct problem_list *list, struct codec_list appliances, uint64_t now_ms);
+void problems_appliances(struct problem_list *list, union list_of_rpc_appliance appliances,
+                         uint64_t now_ms);
 
 /* Add what feeds have reported to this node. */
 void problems_feeds(struct daemon *daemon, struct problem_list *list);
 
 /* The value of rpc_cluster_status.not_storing, from the rest of `view`, its problems included. */
 const char *problems_not_storing(const struct rpc_cluster_status *view,
-                                 struct codec_list appliances, uint64_t now_ms);
+                                 union list_of_rpc_appliance appliances, uint64_t now_ms);
 
 #endif

@@ -11,7 +11,7 @@
 
 static const char *relay_remedy(const struct rpc_registration *view)
 {
-    if (slice_is(view->state, "failed")) {
+    if (slice_is(view->state, REGISTRATION_STATE_FAILED)) {
         return CODE_PHRASE_REGISTER_AGAIN;
     }
     if (slice_is(view->error_code, "module_disabled")) {
@@ -26,8 +26,8 @@ static const char *retry_remedy(const struct rpc_registration *view)
     if (registration_method(view->through)->uses_connector) {
         return CODE_PHRASE_CHECK_CONNECTOR;
     }
-    return slice_is(view->state, "registered") ? CODE_PHRASE_RETRIES
-                                               : CODE_PHRASE_RETRIES_OR_FORGET;
+    return slice_is(view->state, REGISTRATION_STATE_REGISTERED) ? CODE_PHRASE_RETRIES
+                                                                : CODE_PHRASE_RETRIES_OR_FORGET;
 }
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
@@ -38,7 +38,7 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
                    .cause = coded_field_join(view->error, view->error_coded),
                    .error_code = view->error_code));
         severe(list);
-    } else if (slice_is(view->state, "failed")) {
+    } else if (slice_is(view->state, REGISTRATION_STATE_FAILED)) {
         add(list, CODE_PROBLEM_REGISTRATION_FAILED,
             VALUES(.cause = coded_field_join(view->error, view->error_coded),
                    .advice = slice_is(view->error_code, "connector_context")
@@ -47,8 +47,9 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
                    .error_code = view->error_code));
         severe(list);
     } else if (view->error.size > 0) {
-        const char *code = slice_is(view->state, "registered") ? CODE_PROBLEM_REGISTRATION_UNCHECKED
-                                                               : CODE_PROBLEM_REGISTRATION_STALLS;
+        const char *code = slice_is(view->state, REGISTRATION_STATE_REGISTERED)
+                               ? CODE_PROBLEM_REGISTRATION_UNCHECKED
+                               : CODE_PROBLEM_REGISTRATION_STALLS;
         add(list, code,
             VALUES(.state = view->state, .cause = coded_field_join(view->error, view->error_coded),
                    .error_code = view->error_code, .advice = retry_remedy(view)));
@@ -59,7 +60,8 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list,
                             const struct rpc_registration *view)
 {
     const bool is_movable = registration_method(view->through)->is_movable;
-    if (!view->lost || daemon->removed || (is_movable && !slice_is(view->state, "registered"))) {
+    if (!view->lost || daemon->removed ||
+        (is_movable && !slice_is(view->state, REGISTRATION_STATE_REGISTERED))) {
         return;
     }
     topic(list, "machine");
@@ -75,7 +77,7 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_registration *view)
 {
     struct credential_view client;
-    if (slice_is(view->state, "disabled") ||
+    if (slice_is(view->state, REGISTRATION_STATE_DISABLED) ||
         failed(store_credential(daemon->store, list->arena, (struct slice){0}, &client))) {
         return false;
     }
@@ -99,7 +101,7 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
 
 static void look_at_appliance(struct problem_list *list, const struct rpc_registration *view)
 {
-    if (slice_is(view->verified, "gone")) {
+    if (slice_is(view->verified, REGISTRATION_PROOF_GONE)) {
         topic_of(list, "registration_gone", view->appliance);
         add(list, CODE_PROBLEM_REGISTRATION_GONE, VALUES(.name = view->appliance));
         severe(list);
@@ -128,12 +130,11 @@ static void look_at_leftover(struct problem_list *list, const struct rpc_leftove
 
 static void look_at_doubts(struct problem_list *list, const struct rpc_registration *view)
 {
-    const struct rpc_leftover *leftovers = view->leftovers.items;
     for (size_t i = 0; i < view->leftovers.count; i++) {
-        look_at_leftover(list, &leftovers[i]);
+        look_at_leftover(list, &view->leftovers.items[i]);
     }
     if (view->outdated && registration_method(view->through)->leaves_leftover &&
-        !slice_is(view->state, "disabled")) {
+        !slice_is(view->state, REGISTRATION_STATE_DISABLED)) {
         topic(list, "registration-outdated");
         add(list, CODE_PROBLEM_REGISTRATION_OUTDATED, NULL);
     }

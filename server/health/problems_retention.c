@@ -116,23 +116,23 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
     }
     look_at_deleter(daemon, list);
     forecast_make(&view, &daemon->deleter->plans, forecast_limits_of(daemon), kinds, &forecast);
-    const bool is_full = slice_is(forecast.outlook, "full");
-    if (!is_full &&
-        (!slice_is(forecast.outlook, "fills") || forecast.full_in_days > WARNING_DAYS)) {
+    const bool is_full = slice_is(forecast.outlook, RETENTION_OUTLOOK_FULL);
+    if (!is_full && (!slice_is(forecast.outlook, RETENTION_OUTLOOK_FILLS) ||
+                     forecast.full_in_days > WARNING_DAYS)) {
         return;
     }
     const char *when =
         forecast.full_in_days == 0 ? CODE_PHRASE_IS_REACHED : CODE_PHRASE_WILL_BE_REACHED;
     topic(list, "retention");
-    if (slice_is(forecast.limit, "records_max")) {
+    if (slice_is(forecast.limit, RETENTION_LIMIT_RECORDS_MAX)) {
         /* A records_max without any retention is how the administrator wants records to go. */
         if (has_retention(&view)) {
             add(list, CODE_PROBLEM_RECORDS_LIMIT,
                 VALUES(.limit = forecast.records_max, .part = when, .days = forecast.full_in_days));
         }
-    } else if (slice_is(forecast.limit, "store") && !is_store_named) {
+    } else if (slice_is(forecast.limit, RETENTION_LIMIT_STORE) && !is_store_named) {
         add(list, CODE_PROBLEM_STORE_LIMIT, VALUES(.part = when, .days = forecast.full_in_days));
-    } else if (slice_is(forecast.limit, "disk") && !is_full) {
+    } else if (slice_is(forecast.limit, RETENTION_LIMIT_DISK) && !is_full) {
         topic_of(list, "retention", slice_of(daemon->config.name));
         add(list, CODE_PROBLEM_DISK_LIMIT,
             VALUES(.node = slice_of(daemon->config.name), .part = when,

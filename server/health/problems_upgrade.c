@@ -17,12 +17,11 @@ static uint64_t known_level(const struct rpc_member *member)
 /* Until all members know it, what a newer version brings is refused. */
 static void look_at_versions(struct problem_list *list, const struct rpc_cluster_status *view)
 {
-    const struct rpc_member *members = view->members.items;
     const struct rpc_member *newest = NULL;
     const struct rpc_member *oldest = NULL;
     for (size_t i = 0; i < view->members.count; i++) {
-        const struct rpc_member *member = &members[i];
-        if (slice_is(member->standing, "removed")) {
+        const struct rpc_member *member = &view->members.items[i];
+        if (slice_is(member->standing, NODE_STANDING_REMOVED)) {
             continue;
         }
         newest = newest == NULL || known_level(member) > known_level(newest) ? member : newest;
@@ -42,7 +41,7 @@ static void look_at_hold(struct problem_list *list, const struct rpc_cluster_sta
     const struct rpc_member *first = NULL;
     size_t count = 0;
     for (size_t i = 0; i < view->members.count; i++) {
-        if (!slice_is(members[i].standing, "removed") &&
+        if (!slice_is(members[i].standing, NODE_STANDING_REMOVED) &&
             members[i].level < known_level(&members[i])) {
             first = first == NULL ? &members[i] : first;
             count++;

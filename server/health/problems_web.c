@@ -41,7 +41,7 @@ static struct rpc_host withhold_host(const struct rpc_host *host, struct arena *
         rows[i] = (struct rpc_kept_backup){.read_back_at_ms = kept[i].read_back_at_ms,
                                            .state = kept[i].state};
     }
-    return (struct rpc_host){.kept.backups = {rows, count}};
+    return (struct rpc_host){.kept.backups = {.items = rows, .count = count}};
 }
 
 void problems_withhold_words(struct rpc_cluster_status *view, struct arena *arena)
@@ -50,7 +50,7 @@ void problems_withhold_words(struct rpc_cluster_status *view, struct arena *aren
     for (size_t i = 0; i < view->members.count; i++) {
         members[i].host = withhold_host(&members[i].host, arena);
     }
-    view->events = (struct codec_list){0};
+    view->events = (union list_of_rpc_problem){0};
     view->backup.copied_to = (struct slice){0};
     struct rpc_problem *all = view->problems.items;
     for (size_t i = 0; i < view->problems.count; i++) {

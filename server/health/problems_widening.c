@@ -5,12 +5,13 @@
  */
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/safeguards.h"
 #include "problem_list.h"
 #include "protocol/withheld.h"
 #include "store/widening.h"
 
-#define NEWS_MS UINT64_C(86400000)
+#define NEWS_MS DAY_MS
 
 static const char *const codes[WIDENING_KIND_COUNT] = {
     [WIDENING_THREATS] = CODE_PROBLEM_WIDENED_THREATS,
@@ -24,12 +25,12 @@ static const char *const codes[WIDENING_KIND_COUNT] = {
 
 void problems_widenings(struct daemon *daemon, struct problem_list *list)
 {
-    struct codec_list widenings = {0};
+    union list_of_widening widenings = {0};
     if (daemon->store == NULL || failed(store_widenings(daemon->store, list->arena, &widenings))) {
         return;
     }
     for (size_t i = 0; i < widenings.count; i++) {
-        const struct widening *one = (const struct widening *)widenings.items + i;
+        const struct widening *one = widenings.items + i;
         char words[SIGHTING_OMITTED_SIZE];
         if (clock_now_ms() > one->at_ms + NEWS_MS) {
             continue;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/x509.h"
 #include "catalogue/maintenance.h"
@@ -36,7 +37,7 @@ struct slice view_recovery(const struct cluster_view *cluster, struct arena *are
 static void view_raft_member(struct daemon *daemon, const struct consensus_status *raft,
                              struct rpc_member *out)
 {
-    out->role = slice_of("none");
+    out->role = slice_of(RAFT_ROLE_NONE);
     out->heard_ms_ago = UINT64_MAX;
     for (size_t i = 0; i < raft->member_count; i++) {
         const struct consensus_member *node = &raft->members[i];
@@ -87,9 +88,9 @@ static void view_clock(const struct daemon *daemon, struct rpc_member *out)
 {
     const struct neighbour_clock clock = neighbours_clock(daemon->neighbours, out->node_id);
     if (clock.verdict == NEIGHBOUR_CLOCK_AGREES) {
-        out->clock = slice_of("agrees");
+        out->clock = slice_of(MEMBER_CLOCK_AGREES);
     } else if (clock.verdict != NEIGHBOUR_CLOCK_UNKNOWN) {
-        out->clock = slice_of(clock.skew_ms > 0 ? "ahead" : "behind");
+        out->clock = slice_of(clock.skew_ms > 0 ? MEMBER_CLOCK_AHEAD : MEMBER_CLOCK_BEHIND);
         out->clock_skew_s = ((uint64_t)llabs(clock.skew_ms) + 500) / 1000;
     }
 }
@@ -104,14 +105,14 @@ struct rpc_host view_host(struct daemon *daemon, struct arena *arena, uint64_t n
     struct rpc_host host = told != NULL ? told->host : (struct rpc_host){0};
     /* The problems of a host outlast its reboot, but nobody must wait for its notices meanwhile. */
     if (neighbours_find(daemon->neighbours, node_id) == NULL) {
-        host.channels = (struct codec_list){0};
+        host.channels = (union list_of_rpc_channel){0};
     }
     return host;
 }
 
 /* A node that waits for the cluster's state, or replays its log, has no row there yet, and describes itself. */
-static struct codec_list add_self(const struct daemon *daemon, struct arena *arena,
-                                  struct codec_list members)
+static union list_of_member add_self(const struct daemon *daemon, struct arena *arena,
+                                     union list_of_member members)
 {
     const struct config *config = &daemon->config;
     const struct member *known = members.items;
@@ -133,13 +134,13 @@ static struct codec_list add_self(const struct daemon *daemon, struct arena *are
         .certificate = buffer_slice(&daemon->identity.certificate),
         .standing = STANDING_JOINING,
     };
-    return (struct codec_list){.items = all, .count = members.count + 1};
+    return (union list_of_member){.items = all, .count = members.count + 1};
 }
 
 struct status view_members(struct daemon *daemon, struct arena *arena,
-                           const struct consensus_status *raft, struct codec_list *out)
+                           const struct consensus_status *raft, union list_of_rpc_member *out)
 {
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_members(daemon->store, arena, &members);
     if (failed(status)) {
         return status;
@@ -176,14 +177,14 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
             rows[i].certificate_not_after_ms = 0;
         }
     }
-    *out = (struct codec_list){.items = rows, .count = members.count};
+    *out = (union list_of_rpc_member){.items = rows, .count = members.count};
     return OK;
 }
 
 struct status view_member_named(struct daemon *daemon, struct arena *arena, struct slice name,
                                 struct member *out)
 {
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_members(daemon->store, arena, &members);
     if (failed(status)) {
         return status;
@@ -306,7 +307,7 @@ static struct status list_sent(struct daemon *daemon, struct arena *arena,
         {has_relay(&registration), "relay"},
     };
     *out = slice_of("nothing");
-    for (size_t i = 0, count = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0, count = 0; i < COUNT(rows); i++) {
         if (!rows[i].is_sent) {
             continue;
         }
@@ -341,7 +342,7 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .dead_lettered = view.dead_lettered,
         .discarded = view.discarded,
         .not_selected = view.not_selected,
-        .only = slice_of(view_export_selects_all(&view) ? "" : "threats"),
+        .only = slice_of(view_export_selects_all(&view) ? "" : EXPORT_ONLY_THREATS),
         .duplicates = view.duplicates,
         .paused = view.paused,
         .pause_reason = view.pause_reason,

@@ -11,7 +11,8 @@
 #include "protocol/protocol.h"
 
 MUST_USE struct status view_members(struct daemon *daemon, struct arena *arena,
-                                    const struct consensus_status *raft, struct codec_list *out);
+                                    const struct consensus_status *raft,
+                                    union list_of_rpc_member *out);
 MUST_USE struct status view_registration(struct daemon *daemon, struct arena *arena,
                                          struct rpc_registration *out);
 /* Whether all records are exported, or were until the export was disabled. A cluster that has not chosen yet, or has

@@ -57,7 +57,7 @@ struct slice investigate_casebook(const char *portal, struct slice cloud_id, str
 static bool needs_type(struct slice type)
 {
     static const char *const plain[] = {"ip", "ipv6", "domain", "sha256"};
-    return !texts_have(plain, sizeof plain / sizeof plain[0], type);
+    return !texts_have(plain, COUNT(plain), type);
 }
 
 static void append_observable(struct buffer *url, const struct investigated *observable)

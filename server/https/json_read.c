@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 json_t *json_read(struct slice body)
@@ -69,7 +70,7 @@ static void quote_object(const json_t *object, char out[JSON_ERROR_SIZE])
     if (json_is_object(inner)) {
         object = inner;
     }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < COUNT(keys); i++) {
         struct slice text = json_text(object, keys[i]);
         if (text.size > 0) {
             json_quote(text, out);

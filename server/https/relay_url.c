@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "catalogue/cloud.h"
-#include "protocol/relay.h"
+#include "protocol/schema/relay.h"
 
 /* No user, query or fragment: the cloud appends its routes. */
 #define ALLOWED "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~%:/[]"

@@ -17,6 +17,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/typed_text.h"
+#include "base/units.h"
 #include "catalogue/m365.h"
 #include "graph_login.h"
 #include "graph_wire.h"
@@ -31,7 +32,7 @@
 #define PAGES_MAX (2U * GRAPH_MESSAGES_MAX + 2U)
 #define THROTTLES_MAX 10U
 /* A certificate that was deleted at Microsoft is noticed before somebody needs it. */
-#define CHECK_MS 3600000U
+#define CHECK_MS HOUR_MS
 #define CHECK_AGAIN_MS 60000U
 
 struct lane {

@@ -5,6 +5,7 @@
  */
 #include "graph_login.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/random.h"
@@ -34,7 +35,7 @@ static const struct graph_cloud clouds[] = {
 
 const struct graph_cloud *graph_cloud_find(struct slice name)
 {
-    for (size_t i = 0; i < sizeof clouds / sizeof clouds[0]; i++) {
+    for (size_t i = 0; i < COUNT(clouds); i++) {
         if (slice_is_caseless(name, clouds[i].name)) {
             return &clouds[i];
         }

@@ -5,6 +5,7 @@
  */
 #include "graph_wire.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/m365.h"
@@ -149,7 +150,7 @@ static struct graph_answer read_error(const struct graph_call *call, unsigned st
 {
     const struct slice code = json_text(json_object_get(value, "error"), "code");
     const bool is_refusal = status >= 400 && status < 500;
-    for (size_t i = 0; is_refusal && i < sizeof errors / sizeof errors[0]; i++) {
+    for (size_t i = 0; is_refusal && i < COUNT(errors); i++) {
         if (slice_is(code, errors[i].code)) {
             return ended(errors[i].outcome, reason_named(errors[i].reason));
         }

@@ -5,6 +5,7 @@
  */
 #include "move_match.h"
 
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/removal.h"
@@ -58,7 +59,7 @@ static bool skip_brackets(struct slice *rest)
 {
     static const char *const pairs[][2] = {{"[", "]"},   {"(", ")"},   {"<", ">"},   {"{", "}"},
                                            {"【", "】"}, {"［", "］"}, {"（", "）"}, {"＜", "＞"}};
-    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+    for (size_t i = 0; i < COUNT(pairs); i++) {
         if (slice_begins(*rest, pairs[i][0]) && slice_has(*rest, pairs[i][1])) {
             (void)slice_take_until(rest, pairs[i][1]);
             return true;

@@ -5,6 +5,7 @@
  */
 #include "move_step.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/m365.h"
@@ -146,7 +147,7 @@ static union graph_messages keep_messages(struct arena *arena, const struct grap
         *one = answer->messages[i];
         struct slice *texts[] = {&one->id,         &one->folder_id, &one->change_key,
                                  &one->message_id, &one->from,      &one->subject};
-        for (size_t k = 0; k < sizeof texts / sizeof texts[0]; k++) {
+        for (size_t k = 0; k < COUNT(texts); k++) {
             *texts[k] = arena_copy(arena, *texts[k]);
         }
     }

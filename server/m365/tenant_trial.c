@@ -10,7 +10,7 @@
 #include "catalogue/m365.h"
 #include "graph.h"
 #include "node/daemon.h"
-#include "protocol/m365_messages.h"
+#include "protocol/schema/m365.h"
 #include "store/command.h"
 
 /* For a search that only has to be allowed. */

@@ -9,6 +9,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "catalogue/mailbox.h"
 #include "node/daemon.h"
 #include "store/appliance.h"
@@ -19,7 +20,7 @@
 #define LOGIN_PAUSE_MS 600000U
 /* The pause for a busy server that asks for less or names no time, and the longest one that is believed. */
 #define BUSY_PAUSE_MS_MIN 60000U
-#define BUSY_PAUSE_MS_MAX 86400000U
+#define BUSY_PAUSE_MS_MAX DAY_MS
 #define ARCHIVE_MS 10000U
 /* A turn without a command is followed by a wait for the next tick, so it goes on reading for so long. */
 #define TURN_MS 1000U

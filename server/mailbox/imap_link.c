@@ -15,13 +15,15 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/typed_text.h"
+#include "base/units.h"
 #include "catalogue/mailbox.h"
 #include "https/http_setup.h"
 #include "https/json_read.h"
 #include "https/oauth_grant.h"
 #include "imap_text.h"
 #include "protocol/mail_reader.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 #define RESPONSES_SIZE_MAX (1U << 20U)
 /* The largest message needs 1.4 Mbit/s. */
@@ -29,7 +31,6 @@
 /* For libcurl, connecting includes the login, and servers delay their answer after a wrong password. */
 #define LOGIN_TIMEOUT_MS 20000L
 /* A search compares days, in the zone of each message. */
-#define DAY_S 86400U
 /* Positions in one search, whose line must stay short. */
 #define DAYS_WINDOW_MAX 500U
 /* Messages in one FETCH. With Debian's libcurl 7.88, 100 lines fail as "Too large response headers". */

@@ -21,7 +21,8 @@
 #include "base/secret.h"
 #include "https/http_client.h"
 #include "store/mailbox.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 /* Messages in one search. libcurl 7.88 silently cuts a long line of a response. */
 #define IMAP_WINDOW_MAX 100

@@ -97,7 +97,7 @@ static bool is_passing_refusal(struct slice line)
                              ? slice_is_caseless(result, "NO") || slice_is_caseless(result, "BAD")
                              : slice_is_caseless(result, "BYE");
     bool passes = false;
-    for (size_t i = 0; refuses && !passes && i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; refuses && !passes && i < COUNT(marks); i++) {
         passes = slice_has_caseless(line, marks[i]);
     }
     return passes;

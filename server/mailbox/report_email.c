@@ -5,13 +5,16 @@
  */
 #include "report_email.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "campaign/triage_links.h"
 #include "campaign/triage_plan.h"
 #include "catalogue/mail.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 void report_email_renew_time(struct report *report)
 {
@@ -27,7 +30,7 @@ struct report_email report_email_identify(struct report *report, struct rpc_tria
 
 const struct rpc_reported_mail *report_email_mail(const struct report_email *email)
 {
-    return (const struct rpc_reported_mail *)email->query.mails.items + email->identity.index;
+    return email->query.mails.items + email->identity.index;
 }
 
 /* The fields are stored by name, so that an older member ignores what a later muster-mime finds. */
@@ -86,8 +89,8 @@ bool report_email_was_sent_to(struct report *report, const struct report_email *
     if (!triage_plan_can_search(sender)) {
         return false;
     }
-    struct search_plan plan = {.period = {number_minus(record->start_ms, REPORT_DAY_MS),
-                                          record->start_ms + REPORT_DAY_MS}};
+    struct search_plan plan = {
+        .period = {number_minus(record->start_ms, DAY_MS), record->start_ms + DAY_MS}};
     struct copy_search search = {.finder = {.context = &search, .visit = stop_at_copy},
                                  .subject = record->subject};
     report_email_renew_time(report);
@@ -104,10 +107,11 @@ struct report_email report_email_strip(struct report *report, const struct repor
     struct report_email stripped = *email;
     struct rpc_reported_mail *mail = arena_alloc(&report->arena, 1, sizeof *mail);
     *mail = *report_email_mail(email);
-    mail->links = mail->files = (struct codec_list){0};
+    mail->links = (union codec_texts){0};
+    mail->files = (union list_of_message_attachment){0};
     mail->carried = 0;
     mail->reply_to = (struct slice){0};
-    stripped.query.mails = (struct codec_list){mail, 1};
+    stripped.query.mails = (union list_of_rpc_reported_mail){.items = mail, .count = 1};
     stripped.identity.index = 0;
     return stripped;
 }
@@ -121,7 +125,7 @@ bool report_email_is_more_complete(const struct report_email *one, const struct 
         {!slice_is(left->form, TRIAGE_FORM_INLINE), !slice_is(right->form, TRIAGE_FORM_INLINE)},
         {left->files.count, right->files.count},
     };
-    for (size_t i = 0; i < sizeof ranks / sizeof ranks[0]; i++) {
+    for (size_t i = 0; i < COUNT(ranks); i++) {
         if (ranks[i][0] != ranks[i][1]) {
             return ranks[i][0] > ranks[i][1];
         }

@@ -67,7 +67,7 @@ bool report_match_pair(struct report *report, const struct report_email *kept,
                                           number_max(one->last_ms, other->last_ms) + 1}};
     struct rpc_triage_member reported = {
         .serial = one->serial, .mid = one->mid, .sender = one->sender, .subject = one->subject};
-    triage_plan_require(report, &plan, mids, sizeof mids / sizeof mids[0]);
+    triage_plan_require(report, &plan, mids, COUNT(mids));
     wave_author_find(one, report_email_mail(kept), &reported);
     return is_in_reported_group(report, &plan, &reported, (struct wave_model){0}, other);
 }
@@ -78,7 +78,8 @@ bool report_match_campaign(struct report *report, const struct rpc_triage *triag
     const struct record_observable *telling = triage->observables.items;
     struct observable *observables =
         arena_alloc(&report->arena, triage->observables.count, sizeof *observables);
-    struct wave_model model = {.observables = {observables, triage->observables.count}};
+    struct wave_model model = {
+        .observables = {.items = observables, .count = triage->observables.count}};
     struct search_plan plan;
     for (size_t i = 0; i < triage->observables.count; i++) {
         observables[i] = (struct observable){telling[i].type, telling[i].value};
@@ -100,13 +101,13 @@ static void add_link(struct report *report, struct codec_list *links, struct sli
 /* Texts: the links of the report and of the record, in their one form. */
 static struct codec_list list_links(struct report *report, const struct report_email *email)
 {
-    const struct codec_list read = report_email_mail(email)->links;
+    const union codec_texts read = report_email_mail(email)->links;
     const struct record_observable *logged = email->identity.record.observables.items;
     const size_t logged_count = email->identity.record.observables.count;
     struct codec_list links = {
         .items = arena_alloc(&report->arena, read.count + logged_count, sizeof(struct slice))};
     for (size_t i = 0; i < read.count; i++) {
-        add_link(report, &links, ((const struct slice *)read.items)[i]);
+        add_link(report, &links, read.items[i]);
     }
     for (size_t i = 0; i < logged_count; i++) {
         if (slice_is(logged[i].type, "url")) {
@@ -118,10 +119,10 @@ static struct codec_list list_links(struct report *report, const struct report_e
 
 static bool has_file(const struct report_email *email, struct slice digest)
 {
-    const struct codec_list read = report_email_mail(email)->files;
+    const union list_of_message_attachment read = report_email_mail(email)->files;
     bool found = record_answers(&email->identity.record, RECORD_KEY_SHA256, digest);
     for (size_t i = 0; i < read.count && !found; i++) {
-        found = slice_equal(((const struct message_attachment *)read.items)[i].sha256, digest);
+        found = slice_equal(read.items[i].sha256, digest);
     }
     return found;
 }
@@ -152,7 +153,8 @@ static bool shares_host(const struct rpc_triage_feature *host, struct codec_list
 
 static bool is_new_link(const struct rpc_triage_feature *feature)
 {
-    return feature->used && (slice_is(feature->kind, "host") || slice_is(feature->kind, "link"));
+    return feature->used &&
+           (slice_is(feature->kind, TRIAGE_KIND_HOST) || slice_is(feature->kind, TRIAGE_KIND_LINK));
 }
 
 /* Where the gateways log no links, the home page in a partner's signature is new in each of that partner's emails. */
@@ -160,10 +162,11 @@ static bool is_signature(const struct rpc_triage *triage, const struct rpc_triag
 {
     const struct rpc_triage_feature *all = triage->features.items;
     const struct slice host =
-        slice_is(link->kind, "host") ? link->value : record_url_host(link->value);
+        slice_is(link->kind, TRIAGE_KIND_HOST) ? link->value : record_url_host(link->value);
     bool found = false;
     for (size_t i = 0; i < triage->features.count && !found; i++) {
-        found = slice_is(all[i].kind, "sender") && slice_is(all[i].why, "familiar") &&
+        found = slice_is(all[i].kind, TRIAGE_KIND_SENDER) &&
+                slice_is(all[i].why, TRIAGE_REASON_FAMILIAR) &&
                 slice_equal(public_suffix_site(record_address_domain(all[i].value)),
                             public_suffix_site(host));
     }
@@ -183,17 +186,16 @@ bool report_match_has_new_link(const struct rpc_triage *triage)
 bool report_match_link(struct report *report, const struct report_email *kept,
                        const struct report_email *later, const struct rpc_triage *triage)
 {
-    const struct rpc_triage_feature *all = triage->features.items;
     const struct codec_list kept_links = list_links(report, kept);
     const struct codec_list later_links = list_links(report, later);
     bool shares_all = report_match_has_new_link(triage);
     for (size_t i = 0; i < triage->features.count && shares_all; i++) {
-        const struct rpc_triage_feature *feature = &all[i];
-        if (feature->used && slice_is(feature->kind, "host")) {
+        const struct rpc_triage_feature *feature = &triage->features.items[i];
+        if (feature->used && slice_is(feature->kind, TRIAGE_KIND_HOST)) {
             shares_all = shares_host(feature, kept_links, later_links);
-        } else if (feature->used && slice_is(feature->kind, "link")) {
+        } else if (feature->used && slice_is(feature->kind, TRIAGE_KIND_LINK)) {
             shares_all = slices_have(kept_links.items, kept_links.count, feature->value);
-        } else if (feature->used && slice_is(feature->kind, "file")) {
+        } else if (feature->used && slice_is(feature->kind, TRIAGE_KIND_FILE)) {
             shares_all = has_file(kept, feature->value);
         }
     }

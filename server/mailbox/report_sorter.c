@@ -12,6 +12,7 @@
 #include "base/hex.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "campaign/triage_wave.h"
 #include "campaign/wave_case.h"
 #include "catalogue/mail.h"
@@ -29,14 +30,15 @@
 #include "store/alerts.h"
 #include "store/appliance.h"
 #include "store/mailbox.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 #include "waiting_reports.h"
 
 /* The clocks of a gateway and a mail server may differ by so much. */
-#define CLOCK_SLACK_MS (REPORT_HOUR_MS / 4)
+#define CLOCK_SLACK_MS (HOUR_MS / 4)
 
 /* An alert that is closed right after its campaign was contained must still learn of the case. */
-#define RECOUNT_DONE_MS REPORT_HOUR_MS
+#define RECOUNT_DONE_MS HOUR_MS
 
 /* A sender is well known with so many messages before the campaign. */
 #define KNOWN_SENDER_MESSAGES_MIN 5
@@ -82,7 +84,7 @@ static bool load_kept(struct report *report, const struct alert_view *alert, str
 
 /* ---- Setting aside ---- */
 
-static size_t count_open(struct codec_list alerts, enum alert_kind kind)
+static size_t count_open(union list_of_alert_view alerts, enum alert_kind kind)
 {
     const struct alert_view *all = alerts.items;
     size_t count = 0;
@@ -92,7 +94,7 @@ static size_t count_open(struct codec_list alerts, enum alert_kind kind)
     return count;
 }
 
-static uint64_t find_alike(struct codec_list alerts, const struct mailbox_take *take)
+static uint64_t find_alike(union list_of_alert_view alerts, const struct mailbox_take *take)
 {
     const struct alert_view *all = alerts.items;
     for (size_t i = 0; i < alerts.count; i++) {
@@ -106,7 +108,8 @@ static uint64_t find_alike(struct codec_list alerts, const struct mailbox_take *
     return 0;
 }
 
-static void set_aside(struct report_sorter *sorter, struct codec_list alerts, struct status cause)
+static void set_aside(struct report_sorter *sorter, union list_of_alert_view alerts,
+                      struct status cause)
 {
     struct mailbox_take *take = &sorter->take;
     struct arena *arena = &sorter->report.arena;
@@ -150,10 +153,9 @@ static bool has_mail_since(struct report *report, struct slice serial, uint64_t 
 }
 
 /* The reported mail came before its report, and before its newest Received header. Its Date is the sender's claim. */
-static uint64_t latest_arrival(struct codec_list mails, uint64_t reported_ms)
+static uint64_t latest_arrival(union list_of_rpc_reported_mail mails, uint64_t reported_ms)
 {
-    const struct rpc_reported_mail *mail =
-        (const struct rpc_reported_mail *)mails.items + (mails.count > 1);
+    const struct rpc_reported_mail *mail = mails.items + (mails.count > 1);
     return mail->received_at_ms != 0
                ? number_min(reported_ms, mail->received_at_ms + CLOCK_SLACK_MS)
                : reported_ms;
@@ -166,7 +168,7 @@ static bool is_younger_than_logs(struct report_sorter *sorter, uint64_t arrived_
     const bool awaits_each = clock_now_ms() < arrived_ms + WAITING_GATEWAY_LAG_MS;
     for (size_t i = 0; awaits_each && i < sorter->site->appliances.count; i++) {
         if (!has_mail_since(report, all[i].serial, arrived_ms) &&
-            has_mail_since(report, all[i].serial, number_minus(arrived_ms, REPORT_DAY_MS))) {
+            has_mail_since(report, all[i].serial, number_minus(arrived_ms, DAY_MS))) {
             return true;
         }
     }
@@ -177,9 +179,7 @@ static bool is_younger_than_logs(struct report_sorter *sorter, uint64_t arrived_
 
 static uint64_t people_of(const struct rpc_triage *triage, enum affected_list list)
 {
-    return list < triage->lists.count
-               ? ((const struct rpc_affected_list *)triage->lists.items)[list].people
-               : 0;
+    return list < triage->lists.count ? triage->lists.items[list].people : 0;
 }
 
 /* False if the mail was not found. */
@@ -205,10 +205,9 @@ static void take_figures(struct report_sorter *sorter, const struct rpc_triage *
     finding->last_ms = number_max(triage->last_ms, triage->message.at_ms);
     finding->count = triage->messages;
     finding->casebook = wave_case_find(report, &triage->message);
-    const uint64_t clicked =
-        AFFECTED_CLICKED < triage->lists.count
-            ? ((const struct rpc_affected_list *)triage->lists.items)[AFFECTED_CLICKED].recipients
-            : 0;
+    const uint64_t clicked = AFFECTED_CLICKED < triage->lists.count
+                                 ? triage->lists.items[AFFECTED_CLICKED].recipients
+                                 : 0;
     struct report_facts *facts = &sorter->take.facts;
     facts->delivered = people_of(triage, AFFECTED_RECEIVED);
     facts->clicked = clicked;
@@ -233,7 +232,8 @@ static bool has_known_sender(const struct rpc_triage *triage)
     const struct rpc_triage_feature *all = triage->features.items;
     bool found = false;
     for (size_t i = 0; i < triage->features.count && !found; i++) {
-        found = slice_is(all[i].kind, "sender") && slice_is(all[i].why, "familiar") &&
+        found = slice_is(all[i].kind, TRIAGE_KIND_SENDER) &&
+                slice_is(all[i].why, TRIAGE_REASON_FAMILIAR) &&
                 all[i].earlier_messages >= KNOWN_SENDER_MESSAGES_MIN;
     }
     return found;
@@ -279,7 +279,7 @@ static bool is_contained(struct report *report, uint64_t id, const struct rpc_tr
         failed(search_plan_of(&triage->search, &report->arena, &plan))) {
         return false;
     }
-    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+    for (size_t i = 0; i < COUNT(lists); i++) {
         if (people_of(triage, lists[i]) > wave_people(&kept, affected_list_name(lists[i]))) {
             return false;
         }
@@ -439,7 +439,7 @@ static void join_by_link(struct report_sorter *sorter, const struct kept *kept,
     struct slice *senders =
         arena_alloc(&sorter->report.arena, query.senders.count + 1, sizeof *senders);
     for (size_t i = 0; i < query.senders.count; i++) {
-        senders[i] = ((const struct slice *)query.senders.items)[i];
+        senders[i] = query.senders.items[i];
     }
     senders[query.senders.count++] = sender;
     query.senders.items = senders;
@@ -449,7 +449,7 @@ static void join_by_link(struct report_sorter *sorter, const struct kept *kept,
 
 /* ---- Raising an alert ---- */
 
-static bool has_room(struct codec_list alerts, bool is_unconfirmed)
+static bool has_room(union list_of_alert_view alerts, bool is_unconfirmed)
 {
     const struct alert_view *all = alerts.items;
     size_t unconfirmed_count = 0;
@@ -461,7 +461,7 @@ static bool has_room(struct codec_list alerts, bool is_unconfirmed)
 }
 
 /* Returns the cause if the report must be set aside. */
-static struct status raise_alert(struct report_sorter *sorter, struct codec_list alerts,
+static struct status raise_alert(struct report_sorter *sorter, union list_of_alert_view alerts,
                                  const struct later *later, const struct rpc_triage *triage)
 {
     struct report *report = &sorter->report;
@@ -487,7 +487,7 @@ static struct status raise_alert(struct report_sorter *sorter, struct codec_list
 }
 
 /* Returns the cause if the report must be set aside. */
-static struct status enter_campaign(struct report_sorter *sorter, struct codec_list alerts,
+static struct status enter_campaign(struct report_sorter *sorter, union list_of_alert_view alerts,
                                     const struct report_email *email)
 {
     struct report *report = &sorter->report;
@@ -536,28 +536,29 @@ static void name_mail(struct mailbox_take *take, const struct rpc_reported_mail 
 /* A login need not have the domain of the mailbox's address. */
 static bool is_addressed_to(const struct rpc_reported_mail *mail, struct slice login)
 {
-    const struct slice *all = mail->recipients.items;
     bool found = false;
     for (size_t i = 0; i < mail->recipients.count && !found; i++) {
-        found = slice_equal_caseless(slice_before_any(all[i], "@"), slice_before_any(login, "@"));
+        found = slice_equal_caseless(slice_before_any(mail->recipients.items[i], "@"),
+                                     slice_before_any(login, "@"));
     }
     return found;
 }
 
 /* A report that has passed a gateway is in the logs too, where triage could take it for the reported mail. */
-static struct rpc_triage_query hide_report(struct report_sorter *sorter, struct codec_list mails)
+static struct rpc_triage_query hide_report(struct report_sorter *sorter,
+                                           union list_of_rpc_reported_mail mails)
 {
     struct rpc_reported_mail *all = arena_alloc(&sorter->report.arena, mails.count, sizeof *all);
     memcpy(all, mails.items, mails.count * sizeof *all);
     if (mails.count > 1 && is_addressed_to(&all[0], sorter->site->login)) {
         all[0] = (struct rpc_reported_mail){.form = all[0].form, .unread = all[0].unread};
     }
-    return (struct rpc_triage_query){.mails = {all, mails.count}};
+    return (struct rpc_triage_query){.mails = {.items = all, .count = mails.count}};
 }
 
 /* `*waits` tells whether the logs lack the email, but may yet get it. */
-static struct report_email find_email(struct report_sorter *sorter, struct codec_list mails,
-                                      bool *waits)
+static struct report_email find_email(struct report_sorter *sorter,
+                                      union list_of_rpc_reported_mail mails, bool *waits)
 {
     report_email_renew_time(&sorter->report);
     /* This comes first: logs that arrive between the two questions must not make the mail seem missing. */
@@ -588,10 +589,10 @@ static void prepare_for_storing(const struct report_sorter *sorter,
 }
 
 /* Returns the cause if the email must be set aside. */
-static struct status sort_mails(struct report_sorter *sorter, struct codec_list alerts,
+static struct status sort_mails(struct report_sorter *sorter, union list_of_alert_view alerts,
                                 const struct sorter_email *read)
 {
-    const struct codec_list mails = read->mails;
+    const union list_of_rpc_reported_mail mails = read->mails;
     const struct rpc_reported_mail *all = mails.items;
     bool waits = false;
     const struct report_email email = find_email(sorter, mails, &waits);
@@ -644,7 +645,7 @@ struct status report_sorter_sort_next(struct report_sorter *sorter)
     struct report *report = &sorter->report;
     struct sorter_report *taken = &sorter->site->taken;
     const struct sorter_email *email = &taken->emails[taken->next++];
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     struct status status = make_digest(sorter, email->place);
     if (!failed(status)) {
         status = store_flushed_alerts(report->store, &report->arena, &alerts);
@@ -673,7 +674,7 @@ struct status report_sorter_sort_next(struct report_sorter *sorter)
 /* ---- One report ---- */
 
 /* Mail with a part that could not be opened may still be a report. */
-static bool reports_nothing(struct codec_list mails, struct slice login)
+static bool reports_nothing(union list_of_rpc_reported_mail mails, struct slice login)
 {
     const struct rpc_reported_mail *outer = mails.items;
     return is_addressed_to(outer, login) &&
@@ -714,8 +715,7 @@ static struct status split_report(struct report_sorter *sorter, struct slice byt
         if (is_reader_broken(flaw)) {
             return reason_as(STATUS_IO, flaw);
         }
-        has_more =
-            !failed(flaw) && ((const struct rpc_reported_mail *)read.mails.items)->holds_more;
+        has_more = !failed(flaw) && read.mails.items->holds_more;
         if (read.mails.count == 1) {
             flaw = fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
         }
@@ -779,13 +779,13 @@ struct status report_sorter_recount(struct report_sorter *sorter, uint64_t *numb
 {
     struct report *report = &sorter->report;
     struct mailbox_take *take = &sorter->take;
-    struct codec_list alerts = {0};
+    union list_of_alert_view alerts = {0};
     struct rpc_triage triage;
     struct kept kept;
     const struct alert_view *alert = NULL;
     report->status = store_flushed_alerts(report->store, &report->arena, &alerts);
     for (size_t i = 0; i < alerts.count && alert == NULL; i++) {
-        const struct alert_view *one = (const struct alert_view *)alerts.items + i;
+        const struct alert_view *one = alerts.items + i;
         if (one->number > *number && one->finding.kind == ALERT_REPORTED &&
             (one->done_ms == 0 || clock_now_ms() < one->done_ms + RECOUNT_DONE_MS)) {
             alert = one;

@@ -41,7 +41,8 @@
 #include "protocol/triage.h"
 #include "reports/domain_listing.h"
 #include "reports/report.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 /* So many emails of one report are examined. Each counts as a report of its own. */
 #define SORTER_EMAILS_MAX 10
@@ -50,7 +51,7 @@
 
 struct sorter_email {
     /* A list of struct rpc_reported_mail: the report, and the mails down to this one and inside it. */
-    struct codec_list mails;
+    union list_of_rpc_reported_mail mails;
     /* Why the email must be set aside. */
     struct status flaw;
     /* Among the attached emails, from 0 on. */

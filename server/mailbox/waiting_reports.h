@@ -14,10 +14,11 @@
 #ifndef SERVER_WAITING_REPORTS_H
 #define SERVER_WAITING_REPORTS_H
 
+#include "base/units.h"
 #include "store/store.h"
 
 /* A gateway may push its log every hour. It may also be a standby that has nothing to say. */
-#define WAITING_GATEWAY_LAG_MS (UINT64_C(4) * 3600000)
+#define WAITING_GATEWAY_LAG_MS (4 * HOUR_MS)
 
 /* Further reports are not remembered, so they are due in each check. */
 #define WAITING_REPORTS_MAX 100000

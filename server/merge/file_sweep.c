@@ -94,12 +94,11 @@ static bool may_have_arrived(struct slice name)
 static bool add_recipients(struct file_sweep *sweep, const struct message_record *message)
 {
     const struct message_outcome *outcomes = message->outcomes.items;
-    const struct slice *recipients = message->recipients.items;
     /* Records of 0.1.0 have one result for all recipients. */
     bool reached_all = message->outcomes.count == 0 && may_have_arrived(message->disposition);
     bool reached_any = reached_all;
     for (size_t i = 0; reached_all && i < message->recipients.count; i++) {
-        add_recipient(sweep, recipients[i]);
+        add_recipient(sweep, message->recipients.items[i]);
     }
     for (size_t i = 0; i < message->outcomes.count; i++) {
         if (may_have_arrived(outcomes[i].disposition)) {
@@ -161,7 +160,7 @@ bool file_sweep_knows_malware(const struct message_record *message)
 
 /* The verdicts by which the message is to call the file malicious. While a withdrawal holds, these are only the ones
  * that it has. The list has room for those of add_states(). */
-static struct codec_list due_verdicts(const struct file_sweep *sweep, struct arena *arena,
+static union codec_texts due_verdicts(const struct file_sweep *sweep, struct arena *arena,
                                       const struct message_record *message)
 {
     struct slice *due = arena_alloc(arena, MESSAGE_VERDICTS_MAX, sizeof *due);
@@ -179,13 +178,13 @@ static struct codec_list due_verdicts(const struct file_sweep *sweep, struct are
     } else if (sweep->verdict_count == 0 && !is_withdrawn && !file_sweep_knows_malware(message)) {
         due[count++] = sweep->shared;
     }
-    return (struct codec_list){.items = due, .count = count};
+    return (union codec_texts){.items = due, .count = count};
 }
 
 void file_sweep_mark(const struct file_sweep *sweep, struct arena *arena,
                      struct message_record *record)
 {
-    const struct codec_list due = due_verdicts(sweep, arena, record);
+    const union codec_texts due = due_verdicts(sweep, arena, record);
     const struct slice *more = due.items;
     union codec_texts all = {.items = arena_alloc(arena, MESSAGE_VERDICTS_MAX, sizeof *more)};
     for (; all.count < record->verdicts.count; all.count++) {
@@ -200,11 +199,11 @@ void file_sweep_mark(const struct file_sweep *sweep, struct arena *arena,
 }
 
 static void add_state(struct file_step *step, struct file_withdrawal withdrawal,
-                      struct slice sha256, struct codec_list *due)
+                      struct slice sha256, union codec_texts *due)
 {
     char room[MESSAGE_TEXT_SIZE_MAX];
     if (due->count < MESSAGE_VERDICTS_MAX) {
-        ((struct slice *)due->items)[due->count++] =
+        due->items[due->count++] =
             arena_copy(&step->arena, file_withdrawal_verdict(withdrawal, sha256, room));
     }
 }
@@ -212,13 +211,13 @@ static void add_state(struct file_step *step, struct file_withdrawal withdrawal,
 /* The verdict that made the message clean is gone, as after an undo. The conviction is older, so it is repeated with
  * that verdict's time, at which "malicious" wins. */
 static void revoke_withdrawal(struct file_step *step, const struct message_record *message,
-                              struct slice sha256, struct codec_list *due)
+                              struct slice sha256, union codec_texts *due)
 {
     struct buffer text = {0};
     buffer_print(&text, RECORD_VERDICT_LATEST "%.*sZ" RECORD_VERDICT_MALICIOUS "%.*s",
                  SLICE_ARG(record_file_state_time(message, sha256)), SLICE_ARG(sha256));
     if (due->count < MESSAGE_VERDICTS_MAX) {
-        ((struct slice *)due->items)[due->count++] = arena_copy(&step->arena, buffer_slice(&text));
+        due->items[due->count++] = arena_copy(&step->arena, buffer_slice(&text));
     }
     buffer_release(&text);
 }
@@ -226,7 +225,7 @@ static void revoke_withdrawal(struct file_step *step, const struct message_recor
 /* A late verdict does not name its file. So if a message has the files A and B, and only A is clean again, the same part
  * must say that B is malicious. */
 static struct status add_other_files(const struct file_sweep *sweep, struct file_step *step,
-                                     const struct message_record *message, struct codec_list *due)
+                                     const struct message_record *message, union codec_texts *due)
 {
     struct status status = OK;
     for (size_t i = 0; !failed(status) && i < message->observables.count; i++) {
@@ -245,7 +244,7 @@ static struct status add_other_files(const struct file_sweep *sweep, struct file
 
 /* Add the verdicts that withdraw the file's, or that make it hold again. */
 static struct status add_states(const struct file_sweep *sweep, struct file_step *step,
-                                const struct message_record *message, struct codec_list *due)
+                                const struct message_record *message, union codec_texts *due)
 {
     const enum file_state state = record_file_state(message, sweep->sha256);
     if (!file_withdrawal_holds(sweep->withdrawal)) {
@@ -266,15 +265,14 @@ static struct status add_states(const struct file_sweep *sweep, struct file_step
     return add_other_files(sweep, step, message, due);
 }
 
-static bool lacks_verdict(struct codec_list due, const struct message_record *record)
+static bool lacks_verdict(union codec_texts due, const struct message_record *record)
 {
     /* A full list keeps one verdict of each class, which need not be ours. */
     if (record->verdicts.count == MESSAGE_VERDICTS_MAX) {
         return !record_verdicts_have(record->verdicts.items, record->verdicts.count, FILE_FINDING);
     }
     for (size_t i = 0; i < due.count; i++) {
-        if (!slices_have(record->verdicts.items, record->verdicts.count,
-                         ((const struct slice *)due.items)[i])) {
+        if (!slices_have(record->verdicts.items, record->verdicts.count, due.items[i])) {
             return true;
         }
     }
@@ -290,7 +288,7 @@ struct part_lists {
 
 /* The part has the message's own times: it stays where it is in lists and reports. */
 static void add_part(struct file_sweep *sweep, struct file_step *step,
-                     const struct message_story *story, struct codec_list verdicts)
+                     const struct message_story *story, union codec_texts verdicts)
 {
     const struct message_record *message = &story->whole;
     struct part_lists *lists = arena_alloc(&step->arena, 1, sizeof *lists);
@@ -307,7 +305,7 @@ static void add_part(struct file_sweep *sweep, struct file_step *step,
         .last_ms = message->last_ms,
         .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
         .supplement = message->supplement,
-        .verdicts.any = verdicts,
+        .verdicts = verdicts,
         .attachments = {.items = &lists->attachment, .count = 1},
         .observables = {.items = &lists->observable, .count = 1},
         /* The copies get the verdict, too, so reports go on counting them instead. */
@@ -364,7 +362,7 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     /* A scan in another zone stays above the part that is added. */
     const struct message_record *told =
         message_dates_scan(&story->whole, &newest) ? &story->whole : &newest;
-    struct codec_list due = due_verdicts(sweep, &step->arena, &story->whole);
+    union codec_texts due = due_verdicts(sweep, &step->arena, &story->whole);
     status = add_states(sweep, step, &story->whole, &due);
     if (!failed(status) && due.count > 0 && (lacks_note || lacks_verdict(due, told)) &&
         !has_part(step, &story->whole)) {

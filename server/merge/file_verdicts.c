@@ -20,12 +20,13 @@
 #include "base/log.h"
 #include "base/number.h"
 #include "base/state_machine.h"
+#include "base/units.h"
 #include "file_conviction.h"
 #include "protocol/record_verdict.h"
 #include "store/command.h"
 #include "store/find_applied.h"
 
-#define RELOAD_MS UINT64_C(3600000)
+#define RELOAD_MS HOUR_MS
 #define RETRY_MS 10000U
 /* A whole sweep that would only count the recipients again waits so long for each record of the last one, which is about
  * a hundred times what it costs. One with few records does not wait. */
@@ -780,11 +781,11 @@ bool file_verdicts_can_recall(const struct file_verdicts *worker)
 /* The message gets the verdicts of its first malicious file. The sweeps add those of the others. */
 static void recall_message(struct file_verdicts *worker, const struct message_story *story)
 {
-    const struct record_observable *observables = story->whole.observables.items;
     struct malicious_file *first = NULL;
     for (size_t i = 0; story->whole.mid != 0 && i < story->whole.observables.count; i++) {
         size_t position = 0;
-        struct malicious_file *file = table_find(&worker->table, observables[i].value, &position);
+        struct malicious_file *file =
+            table_find(&worker->table, story->whole.observables.items[i].value, &position);
         if (first == NULL && file != NULL && !file_withdrawal_holds(withdrawal_of(file))) {
             first = file;
         }

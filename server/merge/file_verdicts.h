@@ -41,13 +41,14 @@
 #ifndef SERVER_FILE_VERDICTS_H
 #define SERVER_FILE_VERDICTS_H
 
+#include "base/units.h"
 #include "file_sweep.h"
 #include "ingest.h"
 
 struct command;
 
 #define FILE_VERDICTS_FILES_MAX 10000U
-#define FILE_ALERT_LIFE_MS UINT64_C(86400000)
+#define FILE_ALERT_LIFE_MS DAY_MS
 
 struct file_verdicts;
 

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "hand_over_parts.h"
@@ -341,7 +342,7 @@ static struct status follow_first(struct step *step, const struct lead *lead)
     const uint64_t mids[] = {lead->mid, 0};
     bool is_below = false;
     struct status status = look_below_filter(step, lead, &is_below);
-    for (size_t i = 0; !failed(status) && i < sizeof mids / sizeof *mids; i++) {
+    for (size_t i = 0; !failed(status) && i < COUNT(mids); i++) {
         char buffer[MESSAGE_ROUTE_KEY_SIZE];
         if (is_below || awaited_filter_passes(step->awaited, lead->message_id, mids[i])) {
             const struct index_key key = {RECORD_KEY_MAILBOX, message_route_key(mids[i], buffer)};

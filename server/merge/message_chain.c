@@ -29,7 +29,7 @@ static struct message_record making_of(const struct message_record *message,
 
 static bool is_split(const struct message_relation *link)
 {
-    return slice_is(link->relation, "split_from");
+    return slice_is(link->relation, RELATION_KIND_SPLIT_FROM);
 }
 
 /* Add to `way` the holds of `earlier` that had ended when the mail went on as `later`. */

@@ -16,7 +16,7 @@
 
 static bool is_to_rewritten_original(const struct message_relation *relation)
 {
-    return slice_equal(relation->relation, slice_of("rewritten_from"));
+    return slice_equal(relation->relation, slice_of(RELATION_KIND_REWRITTEN_FROM));
 }
 
 static bool keeps_recipients(const struct message_relation *relation)
@@ -32,7 +32,7 @@ static bool replaces_original(const struct message_relation *relation)
 
 static bool is_to_original(const struct message_relation *relation)
 {
-    return slice_equal(relation->relation, slice_of("split_from")) ||
+    return slice_equal(relation->relation, slice_of(RELATION_KIND_SPLIT_FROM)) ||
            is_to_rewritten_original(relation);
 }
 
@@ -189,12 +189,11 @@ void message_inherit(const struct message_record *copy, const struct message_rec
 void message_pass_on(const struct message_record *original, const struct message_record *earlier,
                      struct arena *arena, struct message_record *out)
 {
-    const struct slice *verdicts = earlier->verdicts.items;
     struct slice *findings = arena_alloc(arena, earlier->verdicts.count, sizeof *findings);
     struct message_record note = blank_of(original);
     note.passed_on.items = findings;
     for (size_t i = 0; i < earlier->verdicts.count; i++) {
-        struct slice finding = slice_of(record_verdict_class(verdicts[i]));
+        struct slice finding = slice_of(record_verdict_class(earlier->verdicts.items[i]));
         if (finding.size > 0 && !record_has_passed_on(&note, finding)) {
             findings[note.passed_on.count++] = finding;
         }

@@ -114,14 +114,13 @@ static bool is_final(struct slice name)
 
 bool message_left_unheld_before(const struct message_record *message, uint64_t at_ms)
 {
-    const struct message_outcome *outcomes = message->outcomes.items;
     bool has_left = was_finished(message) && message->last_ms + MESSAGE_SKEW_MAX_MS < at_ms &&
                     is_final(message->disposition) && !has_release(message);
     if (disposition_of_name(message->disposition) != MESSAGE_PARTIAL) {
         return has_left;
     }
     for (size_t i = 0; has_left && i < message->outcomes.count; i++) {
-        has_left = is_final(outcomes[i].disposition);
+        has_left = is_final(message->outcomes.items[i].disposition);
     }
     return has_left && message->outcomes.count >= message->recipient_count;
 }
@@ -617,10 +616,10 @@ static void unite(const struct item_rules *rules, size_t count_max,
 /* A part lists quarantine events only once the message has left a quarantine. Until then, its
  * overall outcome says where it is held and why. The release in `other` will replace that. */
 static void events_of(const struct message_record *part, const struct message_record *other,
-                      struct arena *arena, struct codec_list *out)
+                      struct arena *arena, union list_of_quarantine_event *out)
 {
     const struct message_outcome *held = &part->overall;
-    *out = part->quarantine_events.any;
+    *out = part->quarantine_events;
     if (out->count > 0 || other->quarantine_events.count + other->actions.count == 0 ||
         held->response.size == 0 || disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
         return;
@@ -628,7 +627,7 @@ static void events_of(const struct message_record *part, const struct message_re
     struct quarantine_event *event = arena_alloc(arena, 1, sizeof *event);
     *event = (struct quarantine_event){
         .at_ms = held->at_ms, .action = held->disposition, .text = held->response};
-    *out = (struct codec_list){.items = event, .count = 1};
+    *out = (union list_of_quarantine_event){.items = event, .count = 1};
 }
 
 /* The verdicts come first, because they decide which observables matter. */
@@ -639,8 +638,11 @@ static void merge_lists(const struct asked asked[FACT_MERGE_CODE], struct arena 
     const struct message_record *other = asked[FACT_MERGE_ANY].other;
     struct codec_list lists[2] = {one->verdicts.any, other->verdicts.any};
     unite(&verdict_rules, MESSAGE_VERDICTS_MAX, lists, arena, out, &out->verdicts.any);
-    events_of(one, other, arena, &lists[0]);
-    events_of(other, one, arena, &lists[1]);
+    union list_of_quarantine_event events[2];
+    events_of(one, other, arena, &events[0]);
+    events_of(other, one, arena, &events[1]);
+    lists[0] = events[0].any;
+    lists[1] = events[1].any;
     unite(&quarantine_event_rules, MESSAGE_QUARANTINE_EVENTS_MAX, lists, arena, out,
           &out->quarantine_events.any);
     for (size_t i = 0; i < FACT_COUNT; i++) {
@@ -663,7 +665,7 @@ static void reopen_outcomes(struct message_record *part, struct arena *arena)
     }
     struct message_outcome *outcomes = arena_alloc(arena, part->outcomes.count, sizeof *outcomes);
     for (size_t i = 0; i < part->outcomes.count; i++) {
-        outcomes[i] = ((const struct message_outcome *)part->outcomes.items)[i];
+        outcomes[i] = part->outcomes.items[i];
         if (slice_equal(outcomes[i].disposition, overall->disposition) &&
             slice_equal(outcomes[i].response, overall->response)) {
             outcomes[i].disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
@@ -795,17 +797,17 @@ static const struct message_record *corrected(const struct message_record *part,
 
 /* ---- Records ---- */
 
-static void keep_order(const struct item_rules *rules, const struct codec_list *part,
-                       struct codec_list *merged)
+static void keep_order(const struct item_rules *rules, const union codec_texts *part,
+                       union codec_texts *merged)
 {
-    if (merged->count == part->count && list_includes_all(rules, part, merged)) {
+    if (merged->count == part->count && list_includes_all(rules, &part->any, &merged->any)) {
         *merged = *part;
     }
 }
 
 void message_keep_order(const struct message_record *part, struct message_record *merged)
 {
-    keep_order(&verdict_rules, &part->verdicts.any, &merged->verdicts.any);
+    keep_order(&verdict_rules, &part->verdicts, &merged->verdicts);
     for (size_t i = 0; i < FACT_COUNT; i++) {
         const struct fact_row *row = &fact_rows[i];
         if (list_rules[i] != NULL && row->merge != FACT_MERGE_CODE) {

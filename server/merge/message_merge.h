@@ -18,6 +18,7 @@
 #ifndef SERVER_MESSAGE_MERGE_H
 #define SERVER_MESSAGE_MERGE_H
 
+#include "base/units.h"
 #include "protocol/record.h"
 
 /* The enum of a checked record's or outcome's disposition; MESSAGE_PENDING for any other text. */
@@ -48,7 +49,7 @@ bool message_hides_beginning(const struct message_record *stored,
                              const struct message_record *part);
 
 /* How far an appliance's clock may have been set back while the appliance had a message. */
-#define MESSAGE_CLOCK_STEP_MAX_MS UINT64_C(3600000)
+#define MESSAGE_CLOCK_STEP_MAX_MS HOUR_MS
 
 /*
  * Whether two records with the same serial and MID are parts of one message. Appliances reuse MIDs

@@ -28,7 +28,7 @@ static void add_history(const struct message_record *earlier, struct arena *aren
                         struct message_story *story)
 {
     const struct message_outcome *outcomes = earlier->outcomes.items;
-    struct codec_list *history = &story->history;
+    union list_of_message_outcome *history = &story->history;
     for (size_t i = 0; i < earlier->outcomes.count; i++) {
         bool happened = outcomes[i].response.size > 0 ||
                         disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
@@ -40,7 +40,7 @@ static void add_history(const struct message_record *earlier, struct arena *aren
         if (history->items == NULL) {
             history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
         }
-        ((struct message_outcome *)history->items)[history->count++] = outcomes[i];
+        history->items[history->count++] = outcomes[i];
     }
 }
 

@@ -18,9 +18,9 @@
 struct message_story {
     /* Expanded (protocol/roster.h): it may have more outcomes than can be encoded. */
     struct message_record whole;
-    struct codec_list history; /* Of struct message_outcome: those that later ones replaced, at most
+    union list_of_message_outcome history; /* Those that later ones replaced, at most
                                   MESSAGE_OUTCOMES_MAX. */
-    struct record_view newest; /* Of its revisions. */
+    struct record_view newest;             /* Of its revisions. */
     /* Sequence and time of the oldest revision that fits the query (struct record_position); 0 if
      * none does. */
     uint64_t place;

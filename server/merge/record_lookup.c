@@ -546,17 +546,16 @@ static struct status merge_relatives(struct record_lookup *lookup, size_t index)
 
 static bool has_recipient(const struct message_record *record, struct slice address)
 {
-    const struct message_outcome *outcomes = record->outcomes.items;
     bool found = false;
     for (size_t i = 0; !found && i < record->outcomes.count; i++) {
-        found = slice_equal(outcomes[i].recipient, address);
+        found = slice_equal(record->outcomes.items[i].recipient, address);
     }
     return found && address.size > 0;
 }
 
 static bool is_to_split_copy(const struct message_relation *relation)
 {
-    return slice_equal(relation->relation, slice_of("split_into"));
+    return slice_equal(relation->relation, slice_of(RELATION_KIND_SPLIT_INTO));
 }
 
 /* Whether the original is replaced once the recipients of its `last` copy have left it. It still

@@ -42,7 +42,7 @@ struct maker {
 };
 
 static void index_record(const struct message_record *record, uint64_t level, bool is_late,
-                         struct arena *arena, struct codec_list *out)
+                         struct arena *arena, union list_of_index_key *out)
 {
     struct record_key_list keys;
     record_keys_at_level(record, level, arena, &keys);
@@ -53,7 +53,7 @@ static void index_record(const struct message_record *record, uint64_t level, bo
     if (is_late) {
         index[keys.count++] = STORE_KEY_LATE;
     }
-    *out = (struct codec_list){.items = index, .count = keys.count};
+    *out = (union list_of_index_key){.items = index, .count = keys.count};
 }
 
 /* The same keys as references into the body, which the put must have already. */
@@ -61,7 +61,7 @@ static struct status pack_keys(struct maker *maker, const struct message_record 
                                bool is_late, struct record_put *put)
 {
     struct buffer *packed = &maker->packed;
-    struct codec_list keys = {0};
+    union list_of_index_key keys = {0};
     index_record(record, maker->options->level, is_late, &maker->keys, &keys);
     const struct index_key *items = keys.items;
     buffer_reserve(packed, USUAL_SIZE);
@@ -180,11 +180,10 @@ static void place_bodies(const struct record_puts_options *options, size_t offse
 /* An upper bound of the bytes that the put takes in a command. */
 static size_t size_of(const struct record_put *put)
 {
-    const struct index_key *keys = put->keys.items;
     size_t size = PUT_OVERHEAD_SIZE + put->serial.size + put->id.size + put->body.size +
                   put->packed_keys.size;
     for (size_t i = 0; i < put->keys.count; i++) {
-        size += KEY_OVERHEAD_SIZE + keys[i].value.size;
+        size += KEY_OVERHEAD_SIZE + put->keys.items[i].value.size;
     }
     return size;
 }
@@ -294,11 +293,11 @@ static struct status make_puts(struct maker *maker, const struct record_batch *b
 
 struct status record_puts_make(const struct record_puts_options *options,
                                const struct codec_list *records, struct record_batch *batch,
-                               struct codec_list *out)
+                               union list_of_record_put *out)
 {
     struct record_put *puts = arena_alloc(options->arena, records->count, sizeof *puts);
     const size_t offset = options->bodies->size;
-    *out = (struct codec_list){.items = puts};
+    *out = (union list_of_record_put){.items = puts};
     *batch = (struct record_batch){
         .records = records->items,
         .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
@@ -338,13 +337,14 @@ struct status record_puts_make(const struct record_puts_options *options,
     return OK;
 }
 
-struct codec_list record_puts_sources(const struct record_batch *batch, struct arena *arena)
+union list_of_record_source record_puts_sources(const struct record_batch *batch,
+                                                struct arena *arena)
 {
     struct record_source *sources = arena_alloc(arena, batch->source_count, sizeof *sources);
     for (size_t i = 0; i < batch->source_count; i++) {
         sources[i] = batch->sources[i].identity;
     }
-    return (struct codec_list){.items = sources, .count = batch->source_count};
+    return (union list_of_record_source){.items = sources, .count = batch->source_count};
 }
 
 /* ---- Drafts ---- */

@@ -62,9 +62,10 @@ struct record_puts_options {
  * record is not valid, and why; STATUS_NO_MEMORY. */
 MUST_USE struct status record_puts_make(const struct record_puts_options *options,
                                         const struct codec_list *records,
-                                        struct record_batch *batch, struct codec_list *out);
+                                        struct record_batch *batch, union list_of_record_put *out);
 
 /* The `sources` of the batch's command. */
-struct codec_list record_puts_sources(const struct record_batch *batch, struct arena *arena);
+union list_of_record_source record_puts_sources(const struct record_batch *batch,
+                                                struct arena *arena);
 
 #endif

@@ -33,15 +33,13 @@ void second_copy_take_times(struct message_record *copy, const struct message_re
     struct message_outcome *outcomes = arena_alloc(arena, copy->outcomes.count, sizeof *outcomes);
     struct quarantine_event *events =
         arena_alloc(arena, copy->quarantine_events.count, sizeof *events);
-    const struct message_outcome *first_outcomes = first->outcomes.items;
-    const struct quarantine_event *first_events = first->quarantine_events.items;
     for (size_t i = 0; i < copy->outcomes.count; i++) {
-        outcomes[i] = ((const struct message_outcome *)copy->outcomes.items)[i];
-        take_time(&outcomes[i].at_ms, first_outcomes[i].at_ms);
+        outcomes[i] = copy->outcomes.items[i];
+        take_time(&outcomes[i].at_ms, first->outcomes.items[i].at_ms);
     }
     for (size_t i = 0; i < copy->quarantine_events.count; i++) {
-        events[i] = ((const struct quarantine_event *)copy->quarantine_events.items)[i];
-        take_time(&events[i].at_ms, first_events[i].at_ms);
+        events[i] = copy->quarantine_events.items[i];
+        take_time(&events[i].at_ms, first->quarantine_events.items[i].at_ms);
     }
     copy->outcomes.items = outcomes;
     copy->quarantine_events.items = events;

@@ -8,13 +8,13 @@
 #include <stdlib.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "message_merge.h"
 
 #define QUARTER_MS INT64_C(900000)
 #define SHIFT_MAX_MS (26 * INT64_C(3600000)) /* Zones reach from -12:00 to +14:00. */
 #define SAME_SECOND_MS 999
-#define DAY_MS INT64_C(86400000)
-#define MEAN_YEAR_MS (365 * DAY_MS + DAY_MS / 4)
+#define MEAN_YEAR_MS (365 * (int64_t)DAY_MS + (int64_t)DAY_MS / 4)
 
 static bool is_shiftable(uint64_t at_ms)
 {
@@ -128,8 +128,7 @@ static bool includes(const struct message_record *whole, const struct message_re
 
 static bool names_dcid(const struct message_record *record)
 {
-    const struct message_delivery *deliveries = record->deliveries.items;
-    return record->deliveries.count > 0 && deliveries[0].dcid != 0;
+    return record->deliveries.count > 0 && record->deliveries.items[0].dcid != 0;
 }
 
 static bool contradict(const struct message_record *one, const struct message_record *other)
@@ -237,7 +236,8 @@ bool zone_shift_is_other_year(const struct message_record *known,
     const int64_t distance_ms = llabs((int64_t)known->start_ms - (int64_t)record->start_ms);
     const int64_t years = (distance_ms + MEAN_YEAR_MS / 2) / MEAN_YEAR_MS;
     /* Leap days move a date by less than a day from the mean. */
-    return years > 0 && llabs(distance_ms - years * MEAN_YEAR_MS) <= SHIFT_MAX_MS + DAY_MS &&
+    return years > 0 &&
+           llabs(distance_ms - years * MEAN_YEAR_MS) <= SHIFT_MAX_MS + (int64_t)DAY_MS &&
            (distance_ms + SAME_SECOND_MS) % QUARTER_MS <= INT64_C(2) * SAME_SECOND_MS &&
            is_identified(known, record) && !contradict(known, record);
 }

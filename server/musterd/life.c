@@ -26,6 +26,7 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -198,7 +199,7 @@ static void close_handles(struct life *life)
         (uv_handle_t *)&life->applied_check,
         (uv_handle_t *)&life->signal_poll,
     };
-    for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
+    for (size_t i = 0; i < COUNT(handles); i++) {
         life->parts_open++;
         uv_close(handles[i], on_handle_closed);
     }

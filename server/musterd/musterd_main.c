@@ -19,6 +19,7 @@
 #include <curl/curl.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/fault.h"
 #include "base/log.h"
 #include "catalogue/stream.h"
@@ -64,8 +65,7 @@ static error_t parse_option(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
     if (key >= OPTION_ROW && key < OPTION_ROW + (int)config_row_count) {
-        if (arguments->setting_count ==
-            sizeof arguments->settings / sizeof arguments->settings[0]) {
+        if (arguments->setting_count == COUNT(arguments->settings)) {
             argp_error(state, "too many options");
         }
         arguments->settings[arguments->setting_count].row = &config_rows[key - OPTION_ROW];
@@ -93,7 +93,7 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
         {"print-markdown", OPTION_MARKDOWN, NULL, OPTION_HIDDEN,
          "For docs/reference/configuration.md", 0},
     };
-    size_t own_count = sizeof own / sizeof own[0];
+    size_t own_count = COUNT(own);
     struct argp_option *options = alloc_zeroed(own_count + config_row_count + 1, sizeof *options);
     memcpy(options, own, sizeof own);
     for (size_t i = 0; i < config_row_count; i++) {

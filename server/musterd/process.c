@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "node/inspector.h"
@@ -98,7 +99,7 @@ static const char last_words[] =
     "if that is damaged, run `muster cluster rebuild`\"}\n";
 
 static const int crashes[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
-#define CRASH_COUNT (sizeof crashes / sizeof crashes[0])
+#define CRASH_COUNT COUNT(crashes)
 
 /* The default actions, or a sanitizer's. */
 static struct sigaction former_actions[CRASH_COUNT];

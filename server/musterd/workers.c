@@ -14,6 +14,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "life.h"
 
 #include "access/access_review.h"
@@ -216,7 +217,7 @@ static const struct worker {
     /* Last, so that damage which any step has met suspends the node in the same tick. */
     {RUNNING, NULL, step_readers, stop_readers, free_readers},
 };
-#define WORKERS_END (workers + sizeof workers / sizeof workers[0])
+#define WORKERS_END (workers + COUNT(workers))
 
 static bool is_ready(const struct life *life, const struct worker *worker)
 {

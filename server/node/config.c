@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/typed_text.h"
@@ -191,7 +192,7 @@ const struct config_row config_rows[] = {
         "Rate at which the stored data is read again in the background to find damage. 0: never."),
 };
 
-const size_t config_row_count = sizeof config_rows / sizeof config_rows[0];
+const size_t config_row_count = COUNT(config_rows);
 
 static char *text_of(struct config *config, const struct config_row *row)
 {
@@ -416,7 +417,7 @@ static struct status parse_file(cfg_t *cfg, const char *path)
 
 struct status config_read_file(struct config *config, const char *path)
 {
-    cfg_opt_t options[sizeof config_rows / sizeof config_rows[0] + 1];
+    cfg_opt_t options[COUNT(config_rows) + 1];
     for (size_t i = 0; i < config_row_count; i++) {
         options[i] = (cfg_opt_t)CFG_STR(config_rows[i].name, NULL, CFGF_NODEFAULT);
     }
@@ -575,7 +576,7 @@ static const char markdown_head[] =
 
 static void print_heading_before(const struct config_row *row)
 {
-    for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {
+    for (size_t i = 0; i < COUNT(sections); i++) {
         if (strcmp(sections[i].first, row->name) == 0) {
             (void)printf("\n## %s\n\n| option | default | range | meaning |\n"
                          "| --- | --- | --- | --- |\n",

@@ -5,15 +5,15 @@
  */
 #include "base/hex.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "consensus/consensus.h"
 #include "identity.h"
 #include "issue.h"
 #include "store/seal.h"
 
-#define CA_DAYS 7300 /* Twenty years: an appliance's life, twice. */
-#define DAY_MS UINT64_C(86400000)
-#define BACKDATE_MS UINT64_C(3600000) /* So that members whose clocks lag accept it. */
+#define CA_DAYS 7300        /* Twenty years: an appliance's life, twice. */
+#define BACKDATE_MS HOUR_MS /* So that members whose clocks lag accept it. */
 
 static struct status random_serial_subject(const char *name, uint64_t now_ms, uint64_t days,
                                            uint8_t serial[16], struct x509_subject *out)

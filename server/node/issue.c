@@ -8,12 +8,12 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "daemon.h"
 #include "store/seal.h"
 
-#define DAY_MS UINT64_C(86400000)
-#define BACKDATE_MS UINT64_C(3600000) /* So that members whose clocks lag accept it. */
+#define BACKDATE_MS HOUR_MS /* So that members whose clocks lag accept it. */
 
 struct status issue_with(struct store *store, const struct keyring *keys, enum issue_kind kind,
                          const struct issue_request *asked, struct buffer *out)

@@ -33,14 +33,14 @@ bool level_gate_is_closed(const struct daemon *daemon)
 
 struct slice level_gate_awaited(const struct daemon *daemon, struct arena *arena)
 {
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     struct slice names = {0};
     size_t count = 0;
     if (failed(store_members(daemon->store, arena, &members))) {
         return names;
     }
     for (size_t i = 0; i < members.count && count < NAMED_MAX; i++) {
-        const struct member *member = (const struct member *)members.items + i;
+        const struct member *member = members.items + i;
         if (member->standing != STANDING_REMOVED && member->level < STORE_LEVEL_MIN &&
             member->node_id != daemon->identity.node_id) {
             names = count++ == 0

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "daemon.h"
 #include "store/command.h"
 #include "store/retention_view.h"
@@ -36,7 +37,7 @@ struct machine_backlog_limits machine_backlog_limits(void *context)
     store_size(daemon->store, &size);
     return (struct machine_backlog_limits){
         .size_max = size.used / 100 * daemon->config.catchup_backlog_percent,
-        .age_max_ms = find_age_max_days(daemon->store) * RETENTION_DAY_MS,
+        .age_max_ms = find_age_max_days(daemon->store) * DAY_MS,
         /* An alarm ends a quarter above its threshold. The backlog must neither raise nor prolong one. */
         .free_size_min = alarm_size + alarm_size / 2,
     };

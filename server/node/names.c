@@ -5,6 +5,7 @@
  */
 #include "names.h"
 
+#include "base/array.h"
 #include "store/refusal.h"
 
 static const char *const registration_states[] = {
@@ -13,7 +14,7 @@ static const char *const registration_states[] = {
     [REGISTRATION_DEREGISTERING] = "deregistering", [REGISTRATION_FAILED] = "failed",
 };
 
-#define REGISTRATION_STATE_COUNT (sizeof registration_states / sizeof registration_states[0])
+#define REGISTRATION_STATE_COUNT COUNT(registration_states)
 
 const char *standing_name(uint64_t standing)
 {
@@ -22,7 +23,7 @@ const char *standing_name(uint64_t standing)
         [STANDING_MEMBER] = "member",         [STANDING_LEAVING] = "leaving",
         [STANDING_REMOVED] = "removed",
     };
-    return standing >= 1 && standing < sizeof names / sizeof names[0] ? names[standing] : "unknown";
+    return standing >= 1 && standing < COUNT(names) ? names[standing] : "unknown";
 }
 
 const char *registration_state_name(uint64_t state)
@@ -48,7 +49,7 @@ static const char *const quarantine_names[] = {
     [QUARANTINE_TOLD] = "told",
 };
 
-#define QUARANTINE_COUNT (sizeof quarantine_names / sizeof quarantine_names[0])
+#define QUARANTINE_COUNT COUNT(quarantine_names)
 
 const char *quarantine_name(uint64_t step)
 {

@@ -48,7 +48,7 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
 {
     struct entries_view logins = {0};
     struct codec_list logging = {0};
-    struct codec_list member_list = {0};
+    union list_of_member member_list = {0};
     *out = (struct registrants){0};
     struct status status = store_entries(store, arena, &logins);
     if (!failed(status)) {
@@ -174,8 +174,8 @@ struct status registrants_choose(struct registrants *all, struct slice typed,
     return best_count == 1 ? OK : fail_as(STATUS_INVALID, CODED_REGISTRANT_AMBIGUOUS(typed));
 }
 
-struct codec_list registrants_view(const struct registrants *all, struct slice node_serial,
-                                   struct arena *arena)
+union list_of_rpc_registrant registrants_view(const struct registrants *all,
+                                              struct slice node_serial, struct arena *arena)
 {
     const struct registrant *suggested = suggest(all, node_serial);
     struct rpc_registrant *rows = arena_alloc(arena, all->count, sizeof *rows);
@@ -189,5 +189,5 @@ struct codec_list registrants_view(const struct registrants *all, struct slice n
             .suggested = one == suggested,
         };
     }
-    return (struct codec_list){.items = rows, .count = all->count};
+    return (union list_of_rpc_registrant){.items = rows, .count = all->count};
 }

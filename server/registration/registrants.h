@@ -49,7 +49,7 @@ MUST_USE struct status registrants_choose(struct registrants *all, struct slice 
                                           struct slice node_serial, const struct registrant **out);
 
 /* A list of struct rpc_registrant. */
-struct codec_list registrants_view(const struct registrants *all, struct slice node_serial,
-                                   struct arena *arena);
+union list_of_rpc_registrant registrants_view(const struct registrants *all,
+                                              struct slice node_serial, struct arena *arena);
 
 #endif

@@ -9,7 +9,7 @@
 
 _Static_assert(STORE_LEFTOVERS_MAX <= RPC_LEFTOVERS_MAX, "all are shown");
 
-static bool is_lost(const struct codec_list *members, uint64_t node_id)
+static bool is_lost(const union list_of_member *members, uint64_t node_id)
 {
     const struct member *all = members->items;
     for (size_t i = 0; i < members->count; i++) {
@@ -29,7 +29,7 @@ static bool is_seen_gone(const struct entries_view *entries,
 }
 
 struct machines {
-    struct codec_list members;
+    union list_of_member members;
     struct entries_view entries;
     struct registrants appliances;
 };
@@ -45,8 +45,9 @@ static struct slice name_of(const struct machines *machines, struct slice serial
     return appliance != NULL ? appliance->name : serial;
 }
 
-static struct codec_list view_leftovers(const struct machines *machines,
-                                        struct codec_list leftovers, struct arena *arena)
+static union list_of_rpc_leftover view_leftovers(const struct machines *machines,
+                                                 union list_of_registration_leftover leftovers,
+                                                 struct arena *arena)
 {
     const struct registration_leftover *all = leftovers.items;
     struct rpc_leftover *rows = arena_alloc(arena, leftovers.count, sizeof *rows);
@@ -66,7 +67,7 @@ static struct codec_list view_leftovers(const struct machines *machines,
             };
         }
     }
-    return (struct codec_list){.items = rows, .count = count};
+    return (union list_of_rpc_leftover){.items = rows, .count = count};
 }
 
 static void view_appliance(const struct machines *machines,
@@ -82,13 +83,14 @@ static void view_appliance(const struct machines *machines,
                          : out->machine;
     out->misplaced = registrants_is_misplaced(&machines->appliances, registration);
     if (registration->is_gone) {
-        out->verified = slice_of("gone");
+        out->verified = slice_of(REGISTRATION_PROOF_GONE);
         out->since_ms = 0;
     } else if (entry == NULL || entry->look.sight != SIGHT_REGISTERED) {
-        out->verified = slice_of("recorded");
+        out->verified = slice_of(REGISTRATION_PROOF_RECORDED);
     } else {
         out->verified =
-            slice_of(entry_is_proven(&machines->entries, entry) ? "proven" : "unproven");
+            slice_of(entry_is_proven(&machines->entries, entry) ? REGISTRATION_PROOF_PROVEN
+                                                                : REGISTRATION_PROOF_UNPROVEN);
     }
 }
 

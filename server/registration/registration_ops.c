@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "appliance/survey.h"
+#include "base/array.h"
 #include "catalogue/cloud.h"
 #include "catalogue/refusals.h"
 #include "node/daemon.h"
@@ -106,7 +107,7 @@ static struct status propose_begin(struct call *call, struct registration_reques
                   request->params.token, &token);
     request->command = (struct command){
         .type = COMMAND_REGISTRATION_BEGIN,
-        .body.registration_begin = {.mode = slice_of("machine"),
+        .body.registration_begin = {.mode = slice_of(STORED_MODE_MACHINE),
                                     .node_id = request->machine.node_id,
                                     .serial = request->machine.serial,
                                     .sealed_token = arena_copy(&call->arena, buffer_slice(&token)),
@@ -199,7 +200,7 @@ static const struct registration_ops rows[] = {
          "registration deregister --forget`."},
     [THROUGH_TEST_PROTOCOL] = {begin_test, end_test, "", ""},
 };
-_Static_assert(sizeof rows / sizeof rows[0] == REGISTRATION_METHOD_COUNT, "each method has a row");
+_Static_assert(COUNT(rows) == REGISTRATION_METHOD_COUNT, "each method has a row");
 
 const struct registration_ops *registration_ops(struct slice through)
 {

@@ -123,7 +123,7 @@ static bool is_due(const struct comparer *comparer, uint64_t now_ms)
 static bool is_in_company(struct daemon *daemon)
 {
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     bool company = !failed(store_members(daemon->store, &arena, &members)) && members.count > 1;
     arena_release(&arena);
     return company;
@@ -234,7 +234,7 @@ static void begin(struct comparer *comparer, uint64_t index)
 {
     struct daemon *daemon = comparer->daemon;
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     struct store_digest ours;
     struct status status = store_digest_at(daemon->store, index, &ours);
     if (!failed(status)) {

@@ -319,7 +319,7 @@ struct status damage_begin_anew(const char *path)
 
 /* ---- Contacts ---- */
 
-struct status damage_save_contacts(const char *path, const struct codec_list *members,
+struct status damage_save_contacts(const char *path, const union list_of_member *members,
                                    uint64_t self_id, uint32_t *written)
 {
     struct contact nodes[IDENTITY_MEMBERS_MAX];

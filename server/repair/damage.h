@@ -20,6 +20,8 @@
 
 #include "base/codec.h"
 #include "base/status.h"
+#include "base/units.h"
+#include "store/schema/cluster.h"
 
 struct identity;
 
@@ -34,7 +36,7 @@ enum damage_state {
 
 #define DAMAGE_REASON_SIZE 120
 #define DAMAGE_FOLDER_SIZE 48
-#define DAMAGE_AGAIN_MS UINT64_C(3600000) /* Twice within it: not by itself any more. */
+#define DAMAGE_AGAIN_MS HOUR_MS /* Twice within it: not by itself any more. */
 
 struct damage {
     enum damage_state state;
@@ -79,7 +81,7 @@ MUST_USE struct status damage_begin_anew(const char *path);
 
 /* Remember the members (a list of struct member of the store). Writes only what has changed since
  * the last call with this `*written`, a checksum. */
-MUST_USE struct status damage_save_contacts(const char *path, const struct codec_list *members,
+MUST_USE struct status damage_save_contacts(const char *path, const union list_of_member *members,
                                             uint64_t self_id, uint32_t *written);
 
 /* Add what was remembered to the identity's contacts and members, before those it has. Absent or damaged

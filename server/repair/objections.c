@@ -24,8 +24,8 @@ void objections_loss(struct objections *objections, struct slice what)
 
 void objections_view(const struct objections *objections, struct rpc_recovery *out)
 {
-    out->problems = (struct codec_list){.items = (void *)(uintptr_t)objections->problems,
-                                        .count = objections->problem_count};
-    out->losses = (struct codec_list){.items = (void *)(uintptr_t)objections->losses,
+    out->problems = (union list_of_rpc_problem){.items = (void *)(uintptr_t)objections->problems,
+                                                .count = objections->problem_count};
+    out->losses = (union codec_texts){.items = (void *)(uintptr_t)objections->losses,
                                       .count = objections->loss_count};
 }

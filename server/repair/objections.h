@@ -7,7 +7,7 @@
 #define SERVER_OBJECTIONS_H
 
 #include "protocol/protocol.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 #define OBJECTIONS_LOSSES_MAX 8
 

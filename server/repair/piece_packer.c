@@ -171,7 +171,7 @@ struct status piece_packer_step(struct piece_packer *packer, struct buffer *out)
 
 static uint64_t count_members(struct store *store, struct arena *arena)
 {
-    struct codec_list list = {0};
+    union list_of_member list = {0};
     uint64_t count = 0;
     if (failed(store_members(store, arena, &list))) {
         return 0;

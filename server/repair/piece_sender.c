@@ -19,7 +19,7 @@
 #include "node/daemon.h"
 #include "node/machine_pieces.h"
 #include "piece_packer.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 /* With one more piece, this usually fits one part. */
 #define FILL_SIZE ((size_t)RPC_SNAPSHOT_PART_MAX / 4 * 3)

@@ -6,7 +6,7 @@
 #ifndef SERVER_POSITION_H
 #define SERVER_POSITION_H
 
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 struct arena;
 struct daemon;

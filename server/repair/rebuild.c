@@ -331,7 +331,7 @@ static void step_running(struct rebuild *rebuild, uint64_t now_ms)
 static void save_contacts(struct daemon *daemon)
 {
     struct arena arena = {0};
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_members(daemon->store, &arena, &members);
     if (!failed(status) && members.count > 0) {
         status = damage_save_contacts(daemon->identity.path, &members, daemon->identity.node_id,

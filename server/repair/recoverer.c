@@ -26,7 +26,7 @@
 #include "node/names.h"
 #include "position.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "recovery_plan.h"
 #include "succession.h"
 

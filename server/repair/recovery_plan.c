@@ -31,7 +31,7 @@ static void note_role(struct plan *plan, struct plan_member *member)
 
 static struct status list_members(struct plan *plan)
 {
-    struct codec_list members;
+    union list_of_member members;
     struct status status = store_members(plan->daemon->store, plan->arena, &members);
     const struct member *all = members.items;
     for (size_t i = 0; !failed(status) && i < members.count && plan->count < PLAN_MEMBERS_MAX;
@@ -83,7 +83,7 @@ static void judge_own_standing(struct plan *plan)
             &plan->objections,
             slice_of("this node is not in a cluster, or has not received any data from it yet"),
             "Only a full member can recover the cluster.");
-    } else if (!slice_equal(plan->own.standing, slice_of("member"))) {
+    } else if (!slice_equal(plan->own.standing, slice_of(NODE_STANDING_MEMBER))) {
         objections_problem(&plan->objections,
                            view_text(plan->arena, "this node is %.*s, not a member",
                                      SLICE_ARG(plan->own.standing)),
@@ -97,8 +97,9 @@ static void judge_quorum(struct plan *plan)
     size_t present = 0;
     for (size_t i = 0; i < plan->count; i++) {
         const struct plan_member *member = &plan->members[i];
-        bool of_us = member->self || (member->answered &&
-                                      slice_equal(member->position.standing, slice_of("member")));
+        bool of_us = member->self ||
+                     (member->answered &&
+                      slice_equal(member->position.standing, slice_of(NODE_STANDING_MEMBER)));
         voters += member->voter;
         present += member->voter && of_us;
     }

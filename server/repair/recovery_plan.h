@@ -11,7 +11,7 @@
 
 #include "consensus/consensus.h"
 #include "objections.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "store/store.h"
 
 struct daemon;

@@ -7,6 +7,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/refusals.h"
@@ -32,7 +33,7 @@ static const enum rpc_method refused_methods[] = {
 
 struct status restore_pause_check(struct store *store, enum rpc_method method)
 {
-    for (size_t i = 0; i < sizeof refused_methods / sizeof refused_methods[0]; i++) {
+    for (size_t i = 0; i < COUNT(refused_methods); i++) {
         if (method == refused_methods[i] && store_is_paused(store)) {
             return fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED());
         }
@@ -136,7 +137,7 @@ static struct slice join_name(struct arena *arena, struct slice names, struct sl
 static struct status add_access(struct settings *settings)
 {
     struct entries_view view;
-    struct codec_list users;
+    union list_of_operator_view users;
     struct status status = store_entries(settings->store, settings->arena, &view);
     if (!failed(status)) {
         status = store_operators(settings->store, settings->arena, &users);
@@ -153,7 +154,7 @@ static struct status add_access(struct settings *settings)
     struct slice admins = {0};
     names = (struct slice){0};
     for (size_t i = 0; i < users.count; i++) {
-        const struct operator_view *user = (const struct operator_view *)users.items + i;
+        const struct operator_view *user = users.items + i;
         names = join_name(settings->arena, names, user->name);
         if (user->role == ROLE_ADMIN) {
             admins = join_name(settings->arena, admins, user->name);
@@ -171,11 +172,11 @@ static struct status add_access(struct settings *settings)
 /* They and the proxy's secret work again after the pause, even if they were revoked since. */
 static struct status add_tokens(struct settings *settings)
 {
-    struct codec_list tokens = {0};
+    union list_of_api_token_view tokens = {0};
     struct slice names = {0};
     const struct status status = store_api_tokens(settings->store, settings->arena, &tokens);
     for (size_t i = 0; i < tokens.count; i++) {
-        names = join_name(settings->arena, names, ((struct api_token_view *)tokens.items)[i].name);
+        names = join_name(settings->arena, names, tokens.items[i].name);
     }
     add(settings, "api_tokens", names);
     const bool has_proxy =
@@ -187,11 +188,11 @@ static struct status add_tokens(struct settings *settings)
 /* They raise alerts at once, and notices go out. */
 static struct status add_watches(struct settings *settings)
 {
-    struct codec_list watches = {0};
+    union list_of_watch_view watches = {0};
     struct slice names = {0};
     const struct status status = store_watches(settings->store, settings->arena, &watches);
     for (size_t i = 0; i < watches.count; i++) {
-        names = join_name(settings->arena, names, ((struct watch_view *)watches.items)[i].name);
+        names = join_name(settings->arena, names, watches.items[i].name);
     }
     add(settings, "watches", names);
     return status;
@@ -251,14 +252,14 @@ static struct status add_keys(struct settings *settings)
     struct slice ids = {0};
     const struct status status = store_backup(settings->store, settings->arena, &view);
     for (size_t i = 0; i < view.keys.count; i++) {
-        ids = join_name(settings->arena, ids, ((struct backup_key *)view.keys.items)[i].id);
+        ids = join_name(settings->arena, ids, view.keys.items[i].id);
     }
     add(settings, "recovery_keys", ids);
     return status;
 }
 
 struct status restore_pause_settings(struct store *store, struct arena *arena,
-                                     struct codec_list *out)
+                                     union list_of_rpc_resumed_setting *out)
 {
     static struct status (*const parts[])(struct settings *) = {
         add_registration, add_client,  add_export,  add_archive, add_retention, add_access,
@@ -266,9 +267,9 @@ struct status restore_pause_settings(struct store *store, struct arena *arena,
     struct settings settings = {.store = store, .arena = arena};
     settings.items = arena_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);
     struct status status = OK;
-    for (size_t i = 0; !failed(status) && i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; !failed(status) && i < COUNT(parts); i++) {
         status = parts[i](&settings);
     }
-    *out = (struct codec_list){.items = settings.items, .count = settings.count};
+    *out = (union list_of_rpc_resumed_setting){.items = settings.items, .count = settings.count};
     return status;
 }

@@ -24,7 +24,7 @@
 #define SERVER_RESTORE_PAUSE_H
 
 #include "protocol/methods.h"
-#include "protocol/resume_messages.h"
+#include "protocol/schema/resume.h"
 #include "store/store.h"
 
 /* STATUS_REFUSED if the cluster is paused, and the method would end that for one part. */
@@ -37,6 +37,6 @@ MUST_USE struct status restore_pause_admit(struct store *store, const char *acto
 
 /* What takes effect when the pause ends: a list of struct rpc_resumed_setting. */
 MUST_USE struct status restore_pause_settings(struct store *store, struct arena *arena,
-                                              struct codec_list *out);
+                                              union list_of_rpc_resumed_setting *out);
 
 #endif

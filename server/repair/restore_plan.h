@@ -8,7 +8,7 @@
 #define SERVER_RESTORE_PLAN_H
 
 #include "objections.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "protocol/snapshot.h"
 
 struct daemon;

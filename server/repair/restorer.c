@@ -14,6 +14,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/units.h"
 #include "catalogue/maintenance.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -23,7 +24,7 @@
 #include "sealed_snapshot.h"
 #include "succession.h"
 
-#define CHECK_DEADLINE_MS 3600000U /* A large file is read on a slow disk. */
+#define CHECK_DEADLINE_MS HOUR_MS /* A large file is read on a slow disk. */
 #define PATH_SIZE (IDENTITY_PATH_SIZE + 16)
 
 struct restorer {

@@ -9,6 +9,7 @@
 #define SERVER_SEALED_SNAPSHOT_H
 
 #include "protocol/snapshot.h"
+#include "store/schema/backup.h"
 
 /* The temporary recovery key, which opens the snapshots of one cluster key: the same on every member. */
 MUST_USE struct status snapshot_recovery_key(struct slice cluster_key, struct secret *out);
@@ -19,8 +20,7 @@ struct slice snapshot_lasting_key(struct slice recovery_key);
 /* Who can open a snapshot. */
 struct snapshot_sealing {
     struct slice cluster_key;
-    /* struct backup_key. */
-    struct codec_list lasting_keys;
+    union list_of_backup_key lasting_keys;
     /* Somebody who shall not open it may know the cluster key. Needs lasting keys to have an effect. */
     bool is_key_exposed;
 };

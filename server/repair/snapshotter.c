@@ -19,7 +19,7 @@
 #include "node/daemon.h"
 #include "piece_seal.h"
 #include "piece_sender.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 /* The time in which this node must have applied what the leader has. */
 #define BEHIND_MS 30000U

@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/file.h"
@@ -172,7 +173,7 @@ static struct status apply_first(struct heir *heir, const struct command *comman
 }
 
 static struct status apply_recovery(struct heir *heir, const struct member *member,
-                                    uint64_t lineage, struct codec_list leftovers)
+                                    uint64_t lineage, union list_of_registration_leftover leftovers)
 {
     const struct succession *order = heir->order;
     const struct command command = {
@@ -221,7 +222,7 @@ static struct status take_over(struct heir *heir)
     struct arena arena = {0};
     struct cluster_view cluster;
     struct member member;
-    struct codec_list leftovers = {0};
+    union list_of_registration_leftover leftovers = {0};
     struct status status = store_cluster(heir->store, &arena, &cluster);
     if (!failed(status)) {
         status = fill_member(heir, &arena, &member);
@@ -306,7 +307,7 @@ static const struct step restore_steps[] = {
     {"put the state in place", heir_place}, {"take the cluster over", take_over},
     {"begin its log", begin_log},           {"activate the new lineage", finish},
 };
-#define STEP_COUNT (sizeof recover_steps / sizeof recover_steps[0])
+#define STEP_COUNT COUNT(recover_steps)
 _Static_assert(sizeof recover_steps == sizeof restore_steps, "as many steps either way");
 
 static struct status walk(struct heir *heir)

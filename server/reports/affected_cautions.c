@@ -54,7 +54,8 @@ static struct slice find_caution(struct report *report, const struct buffer *own
     return slice_of(shared.is_everywhere || shared.mailboxes.count > 0 ? "shared" : "");
 }
 
-void affected_cautions_set(struct report *report, struct buffer *own, struct codec_list lists)
+void affected_cautions_set(struct report *report, struct buffer *own,
+                           union list_of_rpc_affected_list lists)
 {
     if (own->size == 0) {
         return;
@@ -62,7 +63,7 @@ void affected_cautions_set(struct report *report, struct buffer *own, struct cod
     qsort(own->data, own->size / sizeof(struct own_message), sizeof(struct own_message),
           compare_own);
     for (size_t i = 0; i < lists.count; i++) {
-        const struct rpc_affected_list *list = (const struct rpc_affected_list *)lists.items + i;
+        const struct rpc_affected_list *list = lists.items + i;
         struct rpc_affected_row *rows = list->rows.items;
         for (size_t k = 0;
              affected_is_copies(list->list) && k < list->rows.count && !failed(report->status);

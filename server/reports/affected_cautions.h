@@ -13,6 +13,7 @@
 void affected_cautions_add_own(struct buffer *own, const struct message_record *record);
 
 /* `lists` has struct rpc_affected_list. Only AFFECTED_COPIES is changed. */
-void affected_cautions_set(struct report *report, struct buffer *own, struct codec_list lists);
+void affected_cautions_set(struct report *report, struct buffer *own,
+                           union list_of_rpc_affected_list lists);
 
 #endif

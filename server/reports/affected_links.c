@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
@@ -109,12 +110,11 @@ bool affected_link_is_carrier(struct slice url)
     return link_is_wrapper(url) || affected_link_find_foreign(url, buffer, &carried);
 }
 
-bool affected_is_own_domain(struct slice domain, const struct codec_list *recipients)
+bool affected_is_own_domain(struct slice domain, const union codec_texts *recipients)
 {
     bool found = false;
     for (size_t i = 0; i < recipients->count && !found; i++) {
-        const struct slice own =
-            record_address_domain(((const struct slice *)recipients->items)[i]);
+        const struct slice own = record_address_domain(recipients->items[i]);
         const struct slice upper = own.size < domain.size ? own : domain;
         const struct slice lower = own.size < domain.size ? domain : own;
         /* Nobody owns all that lies below a top-level domain. */
@@ -321,7 +321,7 @@ bool affected_is_banner(struct slice url)
                                         "aka.ms/LearnAboutSpoofing", "aka.ms/SafetyTipsFeedback"};
     const char *host = url.size > 0 ? record_url_host(url).data : NULL;
     bool found = false;
-    for (size_t i = 0; host != NULL && i < sizeof pages / sizeof pages[0] && !found; i++) {
+    for (size_t i = 0; host != NULL && i < COUNT(pages) && !found; i++) {
         const size_t size = url.size - (size_t)(host - (const char *)url.data);
         found = size == strlen(pages[i]) && strncasecmp(host, pages[i], size) == 0;
     }

@@ -7,6 +7,7 @@
 #ifndef SERVER_AFFECTED_LINKS_H
 #define SERVER_AFFECTED_LINKS_H
 
+#include "base/units.h"
 #include "protocol/affected.h"
 #include "protocol/link_visit.h"
 #include "report.h"
@@ -17,13 +18,13 @@
 #define AFFECTED_LINKS_MAX 2000
 
 /* A wave may begin so long before the message at hand. */
-#define AFFECTED_LEAD_MS REPORT_DAY_MS
+#define AFFECTED_LEAD_MS DAY_MS
 
 /* So long before the mail, the start of a wave is looked for. */
-#define AFFECTED_ONSET_MS (7 * REPORT_DAY_MS)
+#define AFFECTED_ONSET_MS (7 * DAY_MS)
 
 /* How far back the site remembers: a quarter, so that quarterly mail is familiar. */
-#define AFFECTED_MEMORY_MS (90 * REPORT_DAY_MS)
+#define AFFECTED_MEMORY_MS (90 * DAY_MS)
 
 enum familiarity {
     FAMILIARITY_UNKNOWN,
@@ -92,7 +93,7 @@ bool affected_link_find_foreign(struct slice url, char buffer[RECORD_KEY_SIZE_MA
 bool affected_link_is_carrier(struct slice url);
 
 /* Whether `domain` is that of one of the recipients, which are texts, or lies below or above theirs. */
-bool affected_is_own_domain(struct slice domain, const struct codec_list *recipients);
+bool affected_is_own_domain(struct slice domain, const union codec_texts *recipients);
 
 /* The key that finds a host with its subdomains, or the address that stands in its place. */
 struct search_choice affected_host_choice(struct slice host);

@@ -10,6 +10,7 @@
 
 #include "affected_cautions.h"
 #include "affected_tally.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -300,10 +301,11 @@ static struct status add_request(struct gathering *gathering, const struct messa
     if (link != NULL && !request.is_picture) {
         link->requests++;
     }
-    struct codec_list results;
+    union list_of_record_result results;
     record_results(record, &arena, &results);
     const struct record_result *result = results.items;
-    if (request.seen != LINK_VISIT_NONE && !slice_equal(result->cause, slice_of("login"))) {
+    if (request.seen != LINK_VISIT_NONE &&
+        !slice_equal(result->cause, slice_of(RESULT_CAUSE_LOGIN))) {
         affected_tally_add(&gathering->tally,
                            (struct meeting){.list = is_telling ? list : AFFECTED_FAMILIAR,
                                             .person = record->request.user.size > 0
@@ -409,7 +411,7 @@ static bool leads_to_sender(struct slice link, struct slice sender)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     return affected_is_own_domain(record_url_host(affected_link_target(link, buffer)),
-                                  &(struct codec_list){&sender, 1});
+                                  &(union codec_texts){.items = &sender, .count = 1});
 }
 
 /* A warning that quotes the bait also links to its author's site. */
@@ -636,7 +638,7 @@ static struct status visit_reply(void *context, const struct message_story *stor
                                           {RECORD_KEY_FROM, address->value},
                                           {RECORD_KEY_RECIPIENT, address->value}};
         address->familiarity =
-            affected_probe_choices(gathering->report, choices, sizeof choices / sizeof choices[0],
+            affected_probe_choices(gathering->report, choices, COUNT(choices),
                                    affected_memory_before(start_of_wave(gathering)));
     }
     if (address->familiarity != FAMILIARITY_KNOWN ||
@@ -753,13 +755,13 @@ static int compare_links(const void *left, const void *right)
 
 /* A search has judged only the links that somebody requested. */
 static void list_links(const struct gathering *gathering, const struct affected_links *links,
-                       struct codec_list *out)
+                       union list_of_rpc_affected_link *out)
 {
     for (size_t i = 0; i < links->count; i++) {
         const struct affected_link *link = &links->items[i];
         if (link->requests > 0 ||
             (gathering->wave != NULL && link->familiarity == FAMILIARITY_NEW)) {
-            ((struct rpc_affected_link *)out->items)[out->count++] =
+            out->items[out->count++] =
                 (struct rpc_affected_link){.link = link->value,
                                            .familiar = link->familiarity == FAMILIARITY_KNOWN,
                                            .requests = link->requests};
@@ -836,7 +838,7 @@ static bool asks_for_words(const struct search_terms *terms)
 }
 
 /* Somebody received the mail and nobody clicked: say so if the logs could not have shown a click. */
-static void note_unseen_clicks(const struct gathering *gathering, struct codec_list *notes)
+static void note_unseen_clicks(const struct gathering *gathering, union list_of_rpc_note *notes)
 {
     struct report *report = gathering->report;
     struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};

@@ -275,13 +275,13 @@ static void add_row(struct listing *listing, const struct meeting *meetings, siz
     if (is_recipient && slice_has(*address, "@")) {
         row.address = arena_copy(arena, *address);
     }
-    ((struct rpc_affected_row *)list->rows.items)[list->rows.count++] = row;
+    list->rows.items[list->rows.count++] = row;
     listing->added = meetings;
 }
 
 static void begin_lists(const struct rpc_affected_query *asked, struct codec_list names,
                         struct arena *arena, struct listing listings[AFFECTED_LIST_COUNT],
-                        struct codec_list *out)
+                        union list_of_rpc_affected_list *out)
 {
     struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
     for (size_t i = 0; i < AFFECTED_LIST_COUNT; i++) {
@@ -295,8 +295,8 @@ static void begin_lists(const struct rpc_affected_query *asked, struct codec_lis
             .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};
         lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
     }
-    *out =
-        (struct codec_list){.items = lists, .count = AFFECTED_FAMILIAR + (size_t)asked->familiar};
+    *out = (union list_of_rpc_affected_list){.items = lists,
+                                             .count = AFFECTED_FAMILIAR + (size_t)asked->familiar};
 }
 
 static void make_room_for_all(const struct meeting *meetings, size_t count, struct arena *arena,
@@ -336,7 +336,7 @@ void affected_tally_lists(struct affected_tally *tally, const struct rpc_affecte
     }
     const struct rpc_affected_list pictures = *listings[AFFECTED_PICTURES].list;
     if (pictures.people > 0 && (asked->pictures || slice_equal(asked->list, pictures.list))) {
-        ((struct rpc_affected_list *)out->lists.items)[out->lists.count++] = pictures;
+        out->lists.items[out->lists.count++] = pictures;
     }
 }
 

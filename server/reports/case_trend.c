@@ -7,6 +7,7 @@
 
 #include "base/bits.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
@@ -72,8 +73,7 @@ static bool add_messages(struct trend *trend, const struct search_plan *plan,
             observable->last_seen_ms = newest_ms;
         }
         selection_steps(selection, set.messages,
-                        (struct selection_ruler){trend->days_from_ms, REPORT_DAY_MS}, &count,
-                        add_to_day);
+                        (struct selection_ruler){trend->days_from_ms, DAY_MS}, &count, add_to_day);
     }
     report_selection_end(report, selection);
     return set.is_exact && !failed(report->status);
@@ -178,7 +178,7 @@ static struct status on_done(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     /* The case outlives the job's arena. */
-    struct codec_list notes = {0};
+    union list_of_rpc_note notes = {0};
     note_list_merge(&notes, &job->call->arena, trend->casebook->freshness.notes);
     trend->casebook->freshness.notes = notes;
     if (trend->has_counts) {
@@ -214,6 +214,6 @@ struct status case_trend_begin(struct call *call, struct rpc_case *casebook, cas
     report_read_init(&trend->report, &trend->job);
     trend->casebook = casebook;
     trend->done = done;
-    trend->days_from_ms = clock_now_ms() - RPC_CASE_DAYS * REPORT_DAY_MS + 1;
+    trend->days_from_ms = clock_now_ms() - RPC_CASE_DAYS * DAY_MS + 1;
     return reads_begin(&trend->job, OK);
 }

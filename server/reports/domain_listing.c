@@ -104,7 +104,8 @@ struct status domain_listing_learn(struct domain_listing *listing, struct rpc_ow
         }
     }
     qsort(listing->domains, kept, sizeof listing->domains[0], compare_domains);
-    listing->view.domains = (struct codec_list){.items = listing->domains, .count = kept};
+    listing->view.domains =
+        (union list_of_rpc_own_domain){.items = listing->domains, .count = kept};
     *out = listing->view;
     return status;
 }

@@ -63,7 +63,7 @@ static struct slice keep(struct summing *summing, struct slice text)
 /* NULL if there are too many. */
 static struct rpc_held_place *find_place(struct summing *summing, struct slice name)
 {
-    struct codec_list *list = &summing->out->places;
+    union list_of_rpc_held_place *list = &summing->out->places;
     struct rpc_held_place *places = list->items;
     name = slice_cut(name, MESSAGE_TEXT_SIZE_MAX);
     for (size_t i = 0; i < list->count; i++) {
@@ -120,8 +120,7 @@ static void add_holding(struct summing *summing, const struct group *group,
     if (place == NULL) {
         return;
     }
-    uint64_t *counted =
-        &summing->counted[place - (struct rpc_held_place *)summing->out->places.items];
+    uint64_t *counted = &summing->counted[place - summing->out->places.items];
     place->recipients += holding->names_recipient ? group->count : 0;
     place->oldest_ms = number_min(place->oldest_ms, group->oldest_ms);
     place->newest_ms = number_max(place->newest_ms, group->newest_ms);

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "message_sample.h"
@@ -33,7 +34,7 @@ static const char *const letters[][SPELLING_COUNT] = {
 
 static struct slice spell_letter(struct slice letter, enum spelling spelling)
 {
-    for (size_t i = 0; spelling != SPELLING_TYPED && i < sizeof letters / sizeof letters[0]; i++) {
+    for (size_t i = 0; spelling != SPELLING_TYPED && i < COUNT(letters); i++) {
         if (memmem(letters[i][0], strlen(letters[i][0]), letter.data, letter.size) != NULL) {
             return slice_of(letters[i][spelling]);
         }

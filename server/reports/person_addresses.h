@@ -11,7 +11,7 @@
 #ifndef SERVER_PERSON_ADDRESSES_H
 #define SERVER_PERSON_ADDRESSES_H
 
-#include "protocol/deliveries.h"
+#include "protocol/schema/deliveries.h"
 #include "report.h"
 
 /* Reads only senders, recipients and From headers. The answer lies in the report's arena. From any thread. */

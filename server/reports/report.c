@@ -184,7 +184,8 @@ static const uint64_t *find_generated(struct selection *selection, const struct 
 
 /* Add the messages to a list of struct rpc_flow_step, which have their times. */
 static void count_steps(struct selection *selection, const struct search_plan *plan,
-                        const uint64_t *messages, struct codec_list steps, uint64_t step_ms)
+                        const uint64_t *messages, union list_of_rpc_flow_step steps,
+                        uint64_t step_ms)
 {
     struct stepping stepping = {.steps = steps.items, .count = steps.count};
     stepping.unclear = of_class(selection, plan, messages, "unclear");
@@ -207,19 +208,19 @@ void report_step(struct report *report, const struct search_plan *plan, struct r
     struct search_set set;
     *step = (struct rpc_flow_step){.at_ms = plan->period.from_ms};
     search_select(report, plan, &set);
-    count_steps(&set.selection, plan, set.messages, (struct codec_list){step, 1},
+    count_steps(&set.selection, plan, set.messages,
+                (union list_of_rpc_flow_step){.items = step, .count = 1},
                 plan->period.until_ms - plan->period.from_ms);
     report_selection_end(report, &set.selection);
 }
 
 /* ---- Appliances and directions ---- */
 
-static bool is_listed(const struct codec_list *appliances, struct slice serial)
+static bool is_listed(const union list_of_rpc_flow_appliance *appliances, struct slice serial)
 {
-    const struct rpc_flow_appliance *rows = appliances->items;
     bool found = false;
     for (size_t i = 0; i < appliances->count; i++) {
-        found = found || slice_equal(rows[i].serial, serial);
+        found = found || slice_equal(appliances->items[i].serial, serial);
     }
     return found;
 }
@@ -228,7 +229,7 @@ static bool is_listed(const struct codec_list *appliances, struct slice serial)
 static void count_appliances(struct report *report, struct selection *selection,
                              const uint64_t *messages, struct rpc_flow *out)
 {
-    struct codec_list *appliances = &out->appliances;
+    union list_of_rpc_flow_appliance *appliances = &out->appliances;
     struct rpc_flow_appliance *rows = appliances->items;
     struct index_key key = {.kind = RECORD_KEY_SERIAL};
     uint64_t *share = selection_new_set(selection);
@@ -360,7 +361,7 @@ void report_flow(struct report *report, const struct search_plan *plan, struct r
     for (size_t i = 0; i < count; i++) {
         rows[i].at_ms = steps.period.from_ms + i * steps.step_ms;
     }
-    out->steps = (struct codec_list){.items = rows, .count = count};
+    out->steps = (union list_of_rpc_flow_step){.items = rows, .count = count};
     out->from_ms = plan->period.from_ms;
     out->until_ms = plan->period.until_ms;
     /* The mail of unknown direction is counted, too. */

@@ -12,8 +12,6 @@
 #include "search/search_plan.h"
 #include "store/selection.h"
 
-#define REPORT_HOUR_MS UINT64_C(3600000)
-#define REPORT_DAY_MS (24 * REPORT_HOUR_MS)
 /* A report that takes longer fails and says so, and the thread is free for others. */
 #define REPORT_MS_MAX 5000
 

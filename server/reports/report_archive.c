@@ -7,9 +7,11 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "https/json_read.h"
 #include "protocol/delivery.h"
 #include "protocol/report_keys.h"
@@ -374,7 +376,7 @@ static json_t *class_filters(void)
         "{s:o,s:o,s:o}", "stopped", filter(stopped), "clean",
         filter(without_delivery(clean, DELIVERY_TERM_GENERATED)), "generated",
         filter(archive_query_key(RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_GENERATED))));
-    for (size_t i = 0; all != NULL && i < sizeof classes / sizeof classes[0]; i++) {
+    for (size_t i = 0; all != NULL && i < COUNT(classes); i++) {
         json_t *one = filter(without_delivery(of_class(classes[i]), DELIVERY_TERM_GENERATED));
         if (json_object_set_new(all, classes[i], one) != 0) {
             json_decref(all);
@@ -462,7 +464,7 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
         return 0;
     }
     const struct search_plan before = plan_before(plan, cut_ms);
-    const uint64_t from_ms = ((const struct rpc_flow_step *)out->steps.items)->at_ms;
+    const uint64_t from_ms = out->steps.items->at_ms;
     json_t *oldest =
         aggregate(report, archive_query_key(RECORD_KEY_CLASS, plan->counted),
                   json_pack("{s:o,s:{s:o,s:{s:o}}}", "first", extreme_time("min"), "clean",
@@ -746,7 +748,7 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
     total->days.count = RPC_CASE_DAYS;
     for (size_t i = 0; i < json_array_size(days); i++) {
         const json_t *day = json_array_get(days, i);
-        const uint64_t index = (json_number(day, "key", UINT64_MAX) - from_ms) / REPORT_DAY_MS;
+        const uint64_t index = (json_number(day, "key", UINT64_MAX) - from_ms) / DAY_MS;
         if (index < RPC_CASE_DAYS) {
             counts[index].messages = json_number(day, "doc_count", 0);
             counts[index].requests = number_min(count_in(day, "requests"), counts[index].messages);
@@ -821,7 +823,7 @@ uint64_t report_archive_totals(struct report *report, const struct search_plan *
         json_pack("{s:o,s:o,s:o,s:{s:o,s:{s:{s:o,s:o}}}}", "last", extreme_time("max"), "uncounted",
                   filter(uncounted_mail()), "requests", filter(class_key(RECORD_DIRECTION_WEB)),
                   "recent", "filter", archive_query_period(days_from_ms, 0), "aggs", "days",
-                  "date_histogram", histogram(days_from_ms, REPORT_DAY_MS), "aggs", parts_among());
+                  "date_histogram", histogram(days_from_ms, DAY_MS), "aggs", parts_among());
     json_t *answer = aggregate(
         report, search_archive_query(&plan),
         json_pack("{s:{s:{s:o},s:o}}", "totals", "filters", "filters", queries, "aggs", columns));

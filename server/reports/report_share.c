@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "message_sample.h"
 #include "report_archive.h"
 #include "report_overlap.h"
@@ -20,7 +21,7 @@ static const char *const directions[] = {"incoming", "outgoing", RECORD_CLASS_MA
                                          RECORD_DIRECTION_WEB, NULL};
 static const char *const checks[] = {"dmarc", "spf", "dkim", NULL};
 static const char *const logged_tls[] = {"none", "ssl", "1.0", "1.1", "1.2", "1.3", "other", NULL};
-#define LOGGED_TLS_COUNT (sizeof logged_tls / sizeof logged_tls[0] - 1)
+#define LOGGED_TLS_COUNT (COUNT(logged_tls) - 1)
 
 /* The one of `words` that is the first word of the choice's value; NULL if there is none. */
 static const char *find_first_word(struct search_choice choice, const char *const *words)
@@ -126,7 +127,7 @@ static bool omits_checks(struct report *reader, struct archive_reach *reach, str
     struct search_choice class = {.kind = RECORD_KEY_CLASS};
     struct message_sample sample = {0};
     plan.terms.items[1] = (struct search_term){.choices = &class, .count = 1};
-    for (size_t i = 0; sample.count == 0 && i < sizeof classes / sizeof classes[0]; i++) {
+    for (size_t i = 0; sample.count == 0 && i < COUNT(classes); i++) {
         class.text = slice_of(classes[i]);
         for (size_t k = 0; !sample.is_found && k < term->count; k++) {
             sample = message_sample_take(reader, plan,
@@ -281,7 +282,8 @@ void report_share_add(struct report *report, const struct search_plan *plan,
     people.omits_rejected = ranked_people_of(plan, key).omits_rejected;
     struct archive_ranking ranking = {
         .report = report, .plan = &base, .people = &people, .asked.key = key};
-    bool is_known = count_base(&ranking, &(struct rpc_top){.values = {totals, count}});
+    bool is_known =
+        count_base(&ranking, &(struct rpc_top){.values = {.items = totals, .count = count}});
     /* Messages may have been deleted between the two counts. */
     for (size_t i = 0; i < count && is_known; i++) {
         is_known = totals[i].messages > 0 && totals[i].messages >= rows[i].messages;

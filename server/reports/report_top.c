@@ -259,7 +259,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
         rows[i].bytes = report_bytes_find(&columns->sums, rows[i].value);
         row_tally_add_to(columns->tally, &rows[i]);
     }
-    out->values = (struct codec_list){.items = rows, .count = top.count};
+    out->values = (union list_of_rpc_top_value){.items = rows, .count = top.count};
     out->exact = top.is_exact && !columns->tally->people.is_partial;
 }
 
@@ -490,7 +490,7 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
     asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
         arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
-    out->values = (struct codec_list){.items = rows};
+    out->values = (union list_of_rpc_top_value){.items = rows};
     out->from_ms = plan->period.from_ms;
     out->until_ms = plan->period.until_ms;
     const uint64_t key_level = store_key_level(report->store);

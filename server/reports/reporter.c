@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/units.h"
 #include "cloud/cloud_reports.h"
 #include "node/daemon.h"
 #include "search_select.h"
@@ -15,7 +16,7 @@
 
 static struct reporter_hour *hour_at(struct reporter *reporter, uint64_t from_ms)
 {
-    struct reporter_hour *hour = &reporter->hours[from_ms / REPORT_HOUR_MS % REPORTER_HOURS];
+    struct reporter_hour *hour = &reporter->hours[from_ms / HOUR_MS % REPORTER_HOURS];
     if (hour->from_ms != from_ms) {
         *hour = (struct reporter_hour){.from_ms = from_ms};
     }
@@ -35,7 +36,7 @@ static uint64_t count_mail(struct report *report, const struct search_plan *plan
 
 static void count_hour(struct reporter *reporter, struct report *report, struct reporter_hour *hour)
 {
-    const struct period period = {hour->from_ms, hour->from_ms + REPORT_HOUR_MS};
+    const struct period period = {hour->from_ms, hour->from_ms + HOUR_MS};
     const struct search_plan all = search_plan_all(period, RECORD_CLASS_MAIL);
     const struct search_plan incoming = search_plan_all(period, "incoming");
     const struct search_plan outgoing = search_plan_all(period, "outgoing");
@@ -62,9 +63,9 @@ static struct status count_hours(struct chore *chore)
     struct reporter *reporter = chore->owner;
     struct report report = {.store = chore->daemon->store,
                             .end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX};
-    uint64_t now = clock_now_ms() / REPORT_HOUR_MS;
+    uint64_t now = clock_now_ms() / HOUR_MS;
     for (uint64_t age = 1; age <= REPORTER_HOURS && age <= now; age++) {
-        struct reporter_hour *hour = hour_at(reporter, (now - age) * REPORT_HOUR_MS);
+        struct reporter_hour *hour = hour_at(reporter, (now - age) * HOUR_MS);
         if (!hour->settled && report_goes_on(&report)) {
             count_hour(reporter, &report, hour);
         }
@@ -156,7 +157,7 @@ static struct status describe_cluster(struct store *store, struct arena *arena,
                                       struct ctim_report *out)
 {
     struct cluster_view cluster;
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     struct status status = store_cluster(store, arena, &cluster);
     if (!failed(status)) {
         status = store_members(store, arena, &members);

@@ -5,6 +5,7 @@
  */
 #include "row_criteria.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/value_question.h"
 
@@ -59,7 +60,7 @@ static const struct {
 
 static enum comparison find_comparison(enum record_key_kind ranked, enum record_key_kind asked)
 {
-    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+    for (size_t i = 0; i < COUNT(pairs); i++) {
         if (pairs[i].ranked == ranked && pairs[i].asked == asked) {
             return pairs[i].comparison;
         }

@@ -9,12 +9,13 @@
 
 #include "affected_links.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/search_notes.h"
 #include "protocol/note_list.h"
 #include "protocol/record_route.h"
 
 /* The look ends at whichever limit comes first. */
-#define EARLIER_MS_MAX (UINT64_C(45) * 24 * 60 * 60 * 1000)
+#define EARLIER_MS_MAX (45 * DAY_MS)
 #define EARLIER_COUNT_MAX 2000U
 
 struct walk {

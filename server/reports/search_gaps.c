@@ -7,6 +7,7 @@
 
 #include "affected_links.h"
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "protocol/header_address.h"
 #include "protocol/record_tls.h"
@@ -72,7 +73,7 @@ static struct search_count count(struct report *report, struct search_plan *plan
 /* The keys that mail can lack. It then has the key's name as a value of not_stored. */
 static const enum record_key_kind facts[] = {RECORD_KEY_TLS_IN, RECORD_KEY_TLS_OUT,
                                              RECORD_KEY_FROM_DOMAIN, RECORD_KEY_REPLY_TO};
-#define FACT_COUNT (sizeof facts / sizeof facts[0])
+#define FACT_COUNT COUNT(facts)
 
 static struct status stop_walk(void *context, const struct message_story *story)
 {

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/search_notes.h"
 #include "protocol/delivery.h"
 #include "protocol/note_list.h"
@@ -81,7 +82,7 @@ void search_hand_over_note(struct report *report, const struct search_answer *an
 /* ---- Gateways whose logs lack the next host's answer, as CEF does ---- */
 
 /* How long after the first gateway's last line the next one begins, at most. */
-#define PASSAGE_MS_MAX UINT64_C(3600000)
+#define PASSAGE_MS_MAX HOUR_MS
 
 /* No rare key marks such mail, so the look repeats the search. A slow search must not take twice its time. */
 #define REPEATING_MS_MAX 250U

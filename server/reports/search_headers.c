@@ -140,7 +140,7 @@ static void note_reply_address(struct report *report, const struct search_answer
 
 void search_headers_note_domains(struct report *report, const struct search_answer *answer)
 {
-    struct codec_list *notes = &answer->freshness->notes;
+    union list_of_rpc_note *notes = &answer->freshness->notes;
     if (store_key_level(report->store) < MESSAGE_ROUTE_LEVEL) {
         return;
     }

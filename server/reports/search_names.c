@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/search_notes.h"
 #include "message_sample.h"
@@ -178,7 +179,7 @@ static bool is_known(struct search_choice name)
 {
     static const char *const quarantines[] = {"Spam",     "Policy",        "Virus",
                                               "Outbreak", "File Analysis", "Unclassified"};
-    for (size_t i = 0; i < sizeof quarantines / sizeof quarantines[0]; i++) {
+    for (size_t i = 0; i < COUNT(quarantines); i++) {
         if (name.kind == RECORD_KEY_QUARANTINE && slice_is_caseless(name.text, quarantines[i])) {
             return true;
         }

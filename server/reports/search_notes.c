@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/notes.h"
@@ -48,9 +49,8 @@ static bool has_accepted_mail(struct report *report, struct slice domain, struct
                                        {RECORD_KEY_DISPOSITION, slice_of("aborted")}};
     struct search_plan plan = search_plan_all(period, "");
     search_plan_add(&plan, (struct search_term){.choices = &sender, .count = 1});
-    search_plan_add(&plan, (struct search_term){.excludes = true,
-                                                .choices = failures,
-                                                .count = sizeof failures / sizeof failures[0]});
+    search_plan_add(&plan, (struct search_term){
+                               .excludes = true, .choices = failures, .count = COUNT(failures)});
     return message_sample_take(report, plan, (struct message_test){0}).is_found;
 }
 
@@ -71,8 +71,7 @@ static void note_connection(struct report *report, const struct search_answer *a
     const struct period since = {.from_ms = answer->connections_from_ms};
     struct search_plan plan = search_plan_all(period_both(answer->plan->period, since), "");
     search_plan_add(&plan, (struct search_term){.choices = &domain, .count = 1});
-    search_plan_add(&plan, (struct search_term){.choices = reasons,
-                                                .count = sizeof reasons / sizeof reasons[0]});
+    search_plan_add(&plan, (struct search_term){.choices = reasons, .count = COUNT(reasons)});
     const struct message_sample sample =
         message_sample_take(report, plan, (struct message_test){is_connection_from, domain.text});
     const struct period later = {.from_ms = sample.start_ms};
@@ -114,10 +113,9 @@ static bool is_digest(struct search_choice choice)
 
 static bool has_observable(const struct message_record *message, struct slice type)
 {
-    const struct record_observable *observables = message->observables.items;
     bool found = false;
     for (size_t i = 0; !found && i < message->observables.count; i++) {
-        found = slice_equal(observables[i].type, type);
+        found = slice_equal(message->observables.items[i].type, type);
     }
     return found;
 }
@@ -299,7 +297,7 @@ struct status search_notes_add_within(const struct search_answer *answer, uint64
     const uint64_t end_at_ms = clock_monotonic_ms() + budget_ms;
     bool is_cut = false;
     /* Some looks read nothing, so each is still called when the time is up. */
-    for (size_t i = 0; !failed(status) && i < sizeof looks / sizeof looks[0]; i++) {
+    for (size_t i = 0; !failed(status) && i < COUNT(looks); i++) {
         struct report report = {.store = answer->store, .end_at_ms = end_at_ms};
         looks[i](&report, answer);
         arena_release(&report.arena);

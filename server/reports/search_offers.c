@@ -5,6 +5,7 @@
  */
 #include "search_offers.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "search_count.h"
 #include "search_similar.h"
@@ -24,7 +25,7 @@ struct offering {
     struct report *report;
     const struct rpc_search *asked;
     struct search_terms terms;
-    struct codec_list *offers;
+    union list_of_rpc_offer *offers;
     /* The search itself finds nothing. */
     bool is_empty;
 };
@@ -76,11 +77,11 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
     return report_keep_text(offering->report, &text);
 }
 
-static bool is_offered(const struct codec_list *offers, struct slice query)
+static bool is_offered(const union list_of_rpc_offer *offers, struct slice query)
 {
     bool found = false;
     for (size_t i = 0; i < offers->count; i++) {
-        found = found || slice_equal(((const struct rpc_offer *)offers->items)[i].query, query);
+        found = found || slice_equal(offers->items[i].query, query);
     }
     return found;
 }
@@ -98,7 +99,7 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
                           found.requests == found.count &&
                           (!offering->is_empty || offering->offers->count > 0);
     if (found.count > 0 && !misleads) {
-        ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
+        offering->offers->items[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),
                                .key = about.key,
                                .value = about.value,
@@ -288,7 +289,7 @@ static void try_header_domain(struct offering *offering, size_t index)
     };
     const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
     const struct slice domain = domain_of(typed->value);
-    for (size_t i = 0; i < sizeof headers / sizeof headers[0]; i++) {
+    for (size_t i = 0; i < COUNT(headers); i++) {
         if (is_one_of(typed->key, headers[i])) {
             try_reading(offering, index, index + 1,
                         (struct rpc_search_key){slice_of(headers[i][0]), domain});
@@ -376,11 +377,11 @@ void search_explain(struct report *report, const struct rpc_search *asked,
     for (size_t i = 0; i < offering.terms.count; i++) {
         const struct search_term *term = &offering.terms.items[i];
         const struct slice without = rewrite(&offering, i, i + 1, (struct rpc_search_key){0});
-        terms[i] = (struct rpc_term){.values = {term->values, term->value_count},
+        terms[i] = (struct rpc_term){.values = {.items = term->values, .count = term->value_count},
                                      .excludes = term->excludes,
                                      .without = slice_cut(without, SEARCH_TEXT_SIZE_MAX)};
     }
-    out->terms = (struct codec_list){.items = terms, .count = offering.terms.count};
+    out->terms = (union list_of_rpc_term){.items = terms, .count = offering.terms.count};
     if (!failed(report->status)) {
         make_offers(&offering, terms);
     }

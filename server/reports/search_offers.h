@@ -14,7 +14,7 @@
 #ifndef SERVER_SEARCH_OFFERS_H
 #define SERVER_SEARCH_OFFERS_H
 
-#include "protocol/search_answers.h"
+#include "protocol/schema/search.h"
 #include "report.h"
 
 /* `asked` has the text as its first key. Its other keys hold for every offer, too. */

@@ -13,8 +13,8 @@
 #include "catalogue/imports.h"
 #include "catalogue/search_notes.h"
 #include "message_sample.h"
-#include "protocol/gap_messages.h"
 #include "protocol/note_list.h"
+#include "protocol/schema/gaps.h"
 #include "search/search_archive.h"
 #include "store/appliance.h"
 #include "store/entry.h"
@@ -58,7 +58,7 @@ struct status search_refused_sum(struct store *store, const struct search_plan *
     /* What would be deleted by now has the note on deletions. */
     const uint64_t kept_from_ms = reach != NULL ? reach->deleted_before_ms[kind] : 0;
     struct arena arena = {0};
-    struct codec_list list = {0};
+    union list_of_refused_period list = {0};
     const struct status status = store_refused_flushed(store, &arena, kind == ARCHIVE_WEB, &list);
     const struct refused_period *periods = list.items;
     *out = (struct refused_period){.oldest_ms = UINT64_MAX};

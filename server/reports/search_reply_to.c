@@ -36,7 +36,8 @@ static struct search_term reply_term_of(const struct search_term *term, struct a
     return reply;
 }
 
-static void add_note(const struct search_term *reply, struct arena *arena, struct codec_list *notes)
+static void add_note(const struct search_term *reply, struct arena *arena,
+                     union list_of_rpc_note *notes)
 {
     struct buffer search = {0};
     for (size_t i = 0; i < reply->count; i++) {

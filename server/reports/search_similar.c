@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "protocol/header_address.h"
@@ -100,7 +101,6 @@ static void compare_from(struct comparing *comparing, const struct message_recor
 static struct status visit(void *context, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
-    const struct slice *recipients = record->recipients.items;
     /* These include rejected recipients and all of a large mailing. Records of 0.1.0 have none. */
     const struct message_outcome *outcomes = record->outcomes.items;
     const bool has_outcomes = record->outcomes.count > 0;
@@ -112,7 +112,8 @@ static struct status visit(void *context, const struct message_story *story)
     }
     for (size_t i = 0; i < (has_outcomes ? record->outcomes.count : record->recipients.count);
          i++) {
-        compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i], no_name);
+        compare_address(context, has_outcomes ? outcomes[i].recipient : record->recipients.items[i],
+                        no_name);
     }
     return OK;
 }
@@ -233,8 +234,7 @@ void search_similar_to_name(struct report *report, const struct rpc_search *aske
                                 .until_ms = asked->until_ms,
                                 .serial = asked->serial,
                                 .key = slice_of(record_key_kind_name(RECORD_KEY_MAILBOX))};
-    for (size_t i = 0; comparing.word_count > 1 && i < sizeof beginnings / sizeof beginnings[0];
-         i++) {
+    for (size_t i = 0; comparing.word_count > 1 && i < COUNT(beginnings); i++) {
         char text[2 * MESSAGE_TEXT_SIZE_MAX + 1]; /* A folded name is no longer than one. */
         char *end = text;
         for (size_t k = 0; k < 3; k++) {

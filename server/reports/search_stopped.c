@@ -5,6 +5,7 @@
  */
 #include "search_stopped.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/search_notes.h"
 #include "message_sample.h"
@@ -45,8 +46,7 @@ void search_stopped_note(struct report *report, const struct search_answer *answ
                                    {RECORD_KEY_DISPOSITION, slice_of("quarantined")},
                                    {RECORD_KEY_DISPOSITION, slice_of("bounced")}};
     search_plan_add(&plan, (struct search_term){.choices = &clean, .count = 1});
-    search_plan_add(&plan,
-                    (struct search_term){.choices = ends, .count = sizeof ends / sizeof ends[0]});
+    search_plan_add(&plan, (struct search_term){.choices = ends, .count = COUNT(ends)});
     const struct message_test is_stopped = {has_class, slice_of(RECORD_CLASS_STOPPED)};
     if (message_sample_take(report, plan, is_stopped).is_found) {
         note_list_add(&answer->freshness->notes, answer->arena, CODED_STOPPED_COUNTS_AS_CLEAN());

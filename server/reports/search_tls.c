@@ -5,6 +5,7 @@
  */
 #include "search_tls.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/search_tls.h"
 #include "message_sample.h"
@@ -113,7 +114,7 @@ static bool never_uses_tls(struct report *report, const struct search_answer *an
     struct search_plan all = search_plan_all(answer->plan->period, "");
     all.serial = serial;
     const struct search_plan secure =
-        with_protocols(all, protocols, sizeof protocols / sizeof protocols[0], &report->arena);
+        with_protocols(all, protocols, COUNT(protocols), &report->arena);
     return !message_sample_take(report, secure, (struct message_test){0}).is_found &&
            report_goes_on(report) && count_plain(report, all, serial) >= PLAIN_COUNT_MIN &&
            !search_archive_may_have(answer->reach, &secure);

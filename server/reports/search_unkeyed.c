@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "catalogue/search_notes.h"
 #include "protocol/header_address.h"
 #include "protocol/note_list.h"
@@ -19,10 +20,9 @@
 /* A list of indicators has one answer for a thousand plans, and needs each note once. */
 static bool has_note(const struct search_answer *answer, const char *code)
 {
-    const struct rpc_note *notes = answer->freshness->notes.items;
     bool found = false;
     for (size_t i = 0; i < answer->freshness->notes.count; i++) {
-        found |= slice_equal(notes[i].code, slice_of(code));
+        found |= slice_equal(answer->freshness->notes.items[i].code, slice_of(code));
     }
     return found;
 }
@@ -53,7 +53,7 @@ static struct search_term any_arrival(struct arena *arena)
 {
     static const char *const terms[] = {"none", "ssl", "1.0",   "1.1",
                                         "1.2",  "1.3", "other", "not_logged"};
-    struct search_term term = {.count = sizeof terms / sizeof terms[0]};
+    struct search_term term = {.count = COUNT(terms)};
     term.choices = arena_alloc(arena, term.count, sizeof *term.choices);
     for (size_t i = 0; i < term.count; i++) {
         term.choices[i] = (struct search_choice){RECORD_KEY_TLS_IN, slice_of(terms[i])};
@@ -83,9 +83,8 @@ static void note_direction(struct report *report, const struct search_answer *an
     missed.terms.items[index].excludes = true;
     search_plan_add(&missed, classes);
     search_plan_add(&missed, any_arrival(&report->arena));
-    search_plan_add(&missed, (struct search_term){.excludes = true,
-                                                  .choices = known,
-                                                  .count = sizeof known / sizeof known[0]});
+    search_plan_add(
+        &missed, (struct search_term){.excludes = true, .choices = known, .count = COUNT(known)});
     if (search_count(report, &missed, READING_MS_MAX).count > 0 ||
         search_archive_may_have(answer->reach, &missed)) {
         add_note(answer, CODED_DIRECTION_NOT_LOGGED());

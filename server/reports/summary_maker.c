@@ -6,6 +6,7 @@
 #include "summary_maker.h"
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "node/daemon.h"
 #include "protocol/value_question.h"
 #include "ranked_values.h"
@@ -14,7 +15,7 @@
 
 #define TURN_MS 1000
 #define REST_MS 5000
-#define PERIOD_MS (REPORT_HOUR_MS * 24 * 31)
+#define PERIOD_MS (HOUR_MS * 24 * 31)
 
 /* So many turns do not suffice only if the cache is too small. It is tried again after an hour. */
 #define TURNS_MAX 300U
@@ -33,7 +34,7 @@
 #define SAVED_PERCENT 10U
 
 /* The files that a deletion has removed are made again after so long. */
-#define REMAKE_MS (10 * UINT64_C(60000))
+#define REMAKE_MS (10 * MINUTE_MS)
 
 _Static_assert(RECORD_KEY_KIND_END <= SAVED_KIND_END, "each kind has a bit");
 
@@ -155,7 +156,7 @@ static struct status on_made(struct chore *chore, struct status status)
     chore->next_at_ms = now_ms + (maker->is_unfinished ? 0 : REST_MS);
     if (maker->turns == TURNS_MAX) {
         maker->turns = 0;
-        maker->paused_until_ms = now_ms + REPORT_HOUR_MS;
+        maker->paused_until_ms = now_ms + HOUR_MS;
     }
     return OK;
 }

@@ -8,7 +8,9 @@
 #include <stddef.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "protocol/answer_notes.h"
 #include "protocol/markdown.h"
 #include "protocol/methods.h"
@@ -80,7 +82,7 @@ static const struct class_row {
     {RECORD_CLASS_STOPPED, "Stopped", offsetof(struct rpc_flow_step, stopped)},
     {"threat", "Threats", offsetof(struct rpc_flow_step, threat)},
 };
-#define CLASS_COUNT (sizeof classes / sizeof classes[0])
+#define CLASS_COUNT COUNT(classes)
 
 static json_int_t count_class(const struct rpc_flow_step *step, const struct class_row *class)
 {
@@ -133,7 +135,7 @@ static void count_flow(const struct filling *filling, struct rpc_flow *out)
 {
     const struct search_plan plan = search_plan_all(filling->period, RECORD_CLASS_MAIL);
     const struct report_steps steps = {filling->period,
-                                       filling->query->days == 1 ? REPORT_HOUR_MS : REPORT_DAY_MS};
+                                       filling->query->days == 1 ? HOUR_MS : DAY_MS};
     *out =
         (struct rpc_flow){.appliances.items = arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
                                                           sizeof(struct rpc_flow_appliance))};
@@ -288,7 +290,7 @@ static const struct tile tiles[] = {
 
 const struct tile *tile_find(struct slice id)
 {
-    for (size_t i = 0; i < sizeof tiles / sizeof tiles[0]; i++) {
+    for (size_t i = 0; i < COUNT(tiles); i++) {
         if (slice_equal(id, slice_of(tiles[i].id))) {
             return &tiles[i];
         }
@@ -299,7 +301,7 @@ const struct tile *tile_find(struct slice id)
 json_t *tile_define(const struct tile *tile)
 {
     json_t *names = json_array();
-    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+    for (size_t i = 0; i < COUNT(periods); i++) {
         names = append(names, json_string(periods[i].name));
     }
     return json_pack("{ss ss ss ss ss+ s[ss] so ss}", "id", tile->id, "type", tile->type, "title",
@@ -312,7 +314,7 @@ json_t *tile_define(const struct tile *tile)
 json_t *tile_define_all(void)
 {
     json_t *list = json_array();
-    for (size_t i = 0; i < sizeof tiles / sizeof tiles[0]; i++) {
+    for (size_t i = 0; i < COUNT(tiles); i++) {
         list = append(list, tile_define(&tiles[i]));
     }
     return list;
@@ -320,7 +322,7 @@ json_t *tile_define_all(void)
 
 uint64_t tile_period_days(struct slice period)
 {
-    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+    for (size_t i = 0; i < COUNT(periods); i++) {
         if (period.size == 0 || slice_equal(period, slice_of(periods[i].name))) {
             return periods[i].days;
         }
@@ -340,10 +342,9 @@ static json_t *make_span(uint64_t from_ms, uint64_t until_ms)
 json_t *tile_fill(struct report *report, const struct tile_query *query)
 {
     const uint64_t now_ms = query->now_ms;
-    const uint64_t until_ms = now_ms - now_ms % REPORT_HOUR_MS + REPORT_HOUR_MS;
-    const uint64_t end_ms =
-        query->days == 1 ? until_ms : now_ms - now_ms % REPORT_DAY_MS + REPORT_DAY_MS;
-    const uint64_t span_ms = query->days * REPORT_DAY_MS;
+    const uint64_t until_ms = now_ms - now_ms % HOUR_MS + HOUR_MS;
+    const uint64_t end_ms = query->days == 1 ? until_ms : now_ms - now_ms % DAY_MS + DAY_MS;
+    const uint64_t span_ms = query->days * DAY_MS;
     const struct filling filling = {report,
                                     query,
                                     {end_ms > span_ms ? end_ms - span_ms : 0, until_ms},

@@ -46,7 +46,7 @@ struct copy {
     /* The spam quarantine may show it, and count it, once for each recipient. */
     size_t row_count;
     /* As in struct remedy_ask. */
-    struct codec_list held_for;
+    union codec_texts held_for;
     struct status outcome;
     struct status remark;
 };
@@ -377,8 +377,8 @@ static struct coded mark_of(const struct copy *copy, struct arena *arena)
                               : (struct coded){0};
 }
 
-struct codec_list copy_group_changes(const struct copy_group *group, struct slice appliance,
-                                     struct arena *arena)
+union list_of_remedy_settle copy_group_changes(const struct copy_group *group,
+                                               struct slice appliance, struct arena *arena)
 {
     struct remedy_settle *items = arena_alloc(arena, group->count, sizeof *items);
     size_t count = 0;
@@ -395,7 +395,7 @@ struct codec_list copy_group_changes(const struct copy_group *group, struct slic
                 copy->number, {appliance, ACTION_ASKED, mark.text, mark}, copy->held_for};
         }
     }
-    return (struct codec_list){items, count};
+    return (union list_of_remedy_settle){.items = items, .count = count};
 }
 
 void copy_group_on_stored(struct copy_group *group)

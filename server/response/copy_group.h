@@ -46,8 +46,8 @@ MUST_USE struct status copy_group_visit(struct copy_group *group, struct daemon 
 void copy_group_fail(struct copy_group *group, struct status why);
 
 /* What must be stored before the next visit, as the items of remedies_settle; and that it has been. */
-struct codec_list copy_group_changes(const struct copy_group *group, struct slice appliance,
-                                     struct arena *arena);
+union list_of_remedy_settle copy_group_changes(const struct copy_group *group,
+                                               struct slice appliance, struct arena *arena);
 void copy_group_on_stored(struct copy_group *group);
 
 bool copy_group_is_over(const struct copy_group *group);

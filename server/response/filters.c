@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "catalogue/appliance_calls.h"
 #include "https/reason.h"
 
@@ -124,7 +125,7 @@ static void read_quarantine(const struct filter *filter, char out[STORE_NAME_SIZ
 static const char *find_delivery(const struct filter *filter)
 {
     static const char *const actions[] = {"skip-filters(", "smime-gateway("};
-    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+    for (size_t i = 0; i < COUNT(actions); i++) {
         if (find_call(filter->rules, actions[i]) != NULL) {
             return actions[i];
         }

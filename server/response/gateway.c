@@ -12,6 +12,7 @@
 #include "appliance/rest.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/appliance_calls.h"
 #include "gateway_reply.h"
 #include "https/investigate.h"
@@ -19,8 +20,6 @@
 #include "https/reason.h"
 #include "protocol/remedy.h"
 
-#define MINUTE_MS UINT64_C(60000)
-#define DAY_MS (MINUTE_MS * 60 * 24)
 #define NAMESAKE_SPAN_MS (DAY_MS * 365)
 #define LAST_MINUTE_MS UINT64_C(253402300740000) /* Of the year 9999. */
 #define HTTP_FORBIDDEN 403
@@ -355,7 +354,7 @@ struct status quarantine_act_all(struct visit *visit, enum quarantine_action act
         const char *word;
     } requests[] = {
         [QUARANTINE_RELEASE] = {"POST", "release"}, [QUARANTINE_DELETE] = {"DELETE", NULL}};
-    assert(action < sizeof requests / sizeof requests[0] && requests[action].method != NULL);
+    assert(action < COUNT(requests) && requests[action].method != NULL);
     const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
     json_t *numbers = slice_is_text(quarantine) ? pack_numbers(mids, count) : NULL;
     *done_count = 0;

@@ -10,6 +10,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/quarantines.h"
 #include "https/json_read.h"
@@ -228,7 +229,7 @@ static uint64_t read_time_ms(struct slice text)
         "%d %b %Y %H:%M (GMT)",
         "%d %b %Y %H:%M:%S (GMT)",
     };
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; i < COUNT(forms); i++) {
         struct tm parts = {0};
         const char *end = strptime(text.data, forms[i], &parts);
         if (end != NULL && *end == '\0') {

@@ -440,7 +440,7 @@ static void finish(const struct lookup *lookup)
             last = held->message;
         }
     }
-    lookup->found(lookup->call, (struct codec_list){copies, count});
+    lookup->found(lookup->call, (union list_of_rpc_held_copy){.items = copies, .count = count});
 }
 
 static void on_visited(struct visit *visit)

@@ -45,7 +45,7 @@ struct held_message {
 bool held_message_is_spam(const struct held_message *held);
 
 /* A list of struct rpc_held_copy, in the call's arena. Recipients who share a copy have one row. */
-typedef void (*held_copies_found)(struct call *call, struct codec_list copies);
+typedef void (*held_copies_found)(struct call *call, union list_of_rpc_held_copy copies);
 
 /* `messages` is a list of struct held_message that lives as long as the call. Calls `found`, or answers. */
 void held_copies_find(struct call *call, struct codec_list messages, held_copies_found found);

@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
+
 /* Of two that begin alike, the longer comes first. */
 static const struct {
     const char *written;
@@ -36,7 +38,7 @@ static struct slice take_piece(struct slice text, size_t *at, bool has_html)
 {
     const char *start = (const char *)text.data + *at;
     unsigned code = 0;
-    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
+    for (size_t i = 0; i < COUNT(spellings); i++) {
         const size_t size = strlen(spellings[i].written);
         if ((has_html || !spellings[i].is_html) &&
             strncmp(start, spellings[i].written, size) == 0) {

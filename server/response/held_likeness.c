@@ -46,8 +46,7 @@ static struct slice take_plain(struct slice *rest)
         {"\u00A0", " "},      {"\uFF5E", "\u301C"}, {"\uFF0D", "\u2212"}, {"\u2225", "\u2016"},
         {"\uFFE0", "\u00A2"}, {"\uFFE1", "\u00A3"}, {"\uFFE2", "\u00AC"}};
     const struct slice byte = slice_part(*rest, 0, 1);
-    for (size_t i = 0; !isascii(*(const char *)byte.data) && i < sizeof twins / sizeof *twins;
-         i++) {
+    for (size_t i = 0; !isascii(*(const char *)byte.data) && i < COUNT(twins); i++) {
         if (slice_skip(rest, twins[i][0])) {
             return slice_of(twins[i][1]);
         }
@@ -89,7 +88,7 @@ static bool is_readable(const char *subject)
 {
     static const char *const marks[] = {"=?",    "??",   "\xEF\xBF\xBD", "&#",
                                         "&amp;", "&lt;", "&gt;",         "&quot;"};
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; i < COUNT(marks); i++) {
         if (strstr(subject, marks[i]) != NULL) {
             return false;
         }

@@ -21,13 +21,14 @@
 #ifndef SERVER_HELD_LIKENESS_H
 #define SERVER_HELD_LIKENESS_H
 
+#include "base/units.h"
 #include "held_copies.h"
 #include "origin.h"
 #include "sweep.h"
 
 #define HELD_NEAR_MS UINT64_C(600000)
 /* A log may have been read in the wrong time zone. */
-#define HELD_FAR_MS UINT64_C(86400000)
+#define HELD_FAR_MS DAY_MS
 
 /* Of several appliances, the one that comes last here says what became of a message. */
 enum copy_state {

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/quarantines.h"
 #include "filters.h"
@@ -16,7 +17,7 @@
 #include "listing.h"
 #include "protocol/remedy.h"
 
-#define TRIAL_SPAN_MS (UINT64_C(30) * 24 * 3600 * 1000)
+#define TRIAL_SPAN_MS (30 * DAY_MS)
 /* The one that the manual's filters name. */
 #define USUAL_QUARANTINE "Policy"
 /* So that the names of filters fit a message. */

@@ -17,9 +17,11 @@
 
 #include "appliance/survey.h"
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/cloud_calls.h"
 #include "catalogue/cluster.h"
@@ -42,7 +44,7 @@
 #define REREADS_MAX 2
 #define REREAD_PAUSE_MS 1000U
 
-#define EXPIRY_PAUSE_MS UINT64_C(60000)
+#define EXPIRY_PAUSE_MS MINUTE_MS
 #define EXPIRY_DOUBLINGS_MAX 6
 
 enum job_phase { JOB_WAITING, JOB_VISITING, JOB_DECIDED, JOB_SETTLING, JOB_OVER };
@@ -320,7 +322,8 @@ static bool stays_permanent(const struct remedy_job *job, struct arena *arena)
 }
 
 /* The outcome of a listing with an expiry, after the mark that store/block_expiry.h describes. */
-static struct codec_list listing_changes(const struct remedy_job *job, struct arena *arena)
+static union list_of_remedy_settle listing_changes(const struct remedy_job *job,
+                                                   struct arena *arena)
 {
     const struct slice name = slice_of(job->visit.name);
     struct status remark = stays_permanent(job, arena) ? reason_of(CODED_BLOCK_PERMANENT()) : OK;
@@ -339,7 +342,7 @@ static struct codec_list listing_changes(const struct remedy_job *job, struct ar
         .number = job->number,
         .outcome = remedy_outcome_of(arena, name, &job->outcome,
                                      failed(job->warning) ? &job->warning : &remark)};
-    return (struct codec_list){items, count};
+    return (union list_of_remedy_settle){.items = items, .count = count};
 }
 
 static void settle(struct remedy_job *job)
@@ -394,8 +397,7 @@ static const struct remedy_ops operations[] = {
     [REMEDY_RELEASE] = {describe_message, act_on_message, QUARANTINE_RELEASE},
     [REMEDY_DELETE] = {describe_message, act_on_message, QUARANTINE_DELETE},
 };
-_Static_assert(sizeof operations / sizeof operations[0] == REMEDY_KIND_COUNT,
-               "each kind has a row");
+_Static_assert(COUNT(operations) == REMEDY_KIND_COUNT, "each kind has a row");
 
 static void describe_job(struct remedy_job *job, const struct action_view *action)
 {
@@ -461,9 +463,9 @@ static void add_jobs(struct daemon *daemon, const struct action_view *action,
 static bool read_newest(struct daemon *daemon, uint64_t *number)
 {
     struct arena arena = {0};
-    struct codec_list newest;
+    union list_of_action_view newest;
     const bool is_read = !failed(store_actions(daemon->store, &arena, 0, 1, &newest));
-    *number = is_read && newest.count > 0 ? ((const struct action_view *)newest.items)->number : 0;
+    *number = is_read && newest.count > 0 ? newest.items->number : 0;
     arena_release(&arena);
     return is_read;
 }

@@ -7,6 +7,7 @@
 
 #include <openssl/sha.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "https/reason.h"
 #include "node/view_text.h"
@@ -73,7 +74,7 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
     remedy->ask = (struct action_ask){
         .type = slice_of("email"),
         .value = arena_copy(arena, remedy_sender(sender, room)),
-        .module = *(const struct slice *)remedy->appliances.items,
+        .module = *remedy->appliances.items,
         .action = slice_of(kind->word),
         .title = view_text(arena, "%s message %llu%.*s in the quarantine %.*s", kind->title,
                            (unsigned long long)remedy->mid, SLICE_ARG(mid), SLICE_ARG(quarantine))};
@@ -83,7 +84,7 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
 static const char *const despite[] = {" despite malware",          " despite an unclear verdict",
                                       " despite known phishing",   " despite a threat verdict",
                                       " despite unknown verdicts", " despite an open alert"};
-#define DESPITE_COUNT (sizeof despite / sizeof despite[0])
+#define DESPITE_COUNT COUNT(despite)
 
 /* An index of `despite`, or DESPITE_COUNT. */
 static size_t rank_danger(struct danger danger)

@@ -6,9 +6,9 @@
 #include "sweep.h"
 
 #include "base/text.h"
+#include "base/units.h"
 #include "store/command.h"
 
-#define MINUTE_MS UINT64_C(60000)
 /* A page repeats this part of the one before: 5 rows of 100. */
 #define OVERLAP_DIVISOR 20
 /* Rows for each wanted message, up to which a search is read without trying a sender first. */
@@ -226,7 +226,7 @@ void sweep_find(struct sweep *sweep, struct sweep_want *wants, size_t count)
 
 /* ---- The recipients of spam ---- */
 
-static struct codec_list list_recipients(const struct sweep *sweep, uint64_t id,
+static union codec_texts list_recipients(const struct sweep *sweep, uint64_t id,
                                          struct arena *arena)
 {
     _Static_assert(STORE_HELD_FOR_MAX <= QUARANTINE_RECIPIENTS_MAX, "a row that fits is whole");
@@ -238,13 +238,13 @@ static struct codec_list list_recipients(const struct sweep *sweep, uint64_t id,
             continue;
         }
         if (count + row->recipient_total > STORE_HELD_FOR_MAX) {
-            return (struct codec_list){0};
+            return (union codec_texts){0};
         }
         for (size_t k = 0; k < row->recipient_count; k++) {
             all[count++] = arena_copy(arena, row->recipients[k]);
         }
     }
-    return (struct codec_list){all, count};
+    return (union codec_texts){.items = all, .count = count};
 }
 
 /* An `is_message` that has the whole answer read. */

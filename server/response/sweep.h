@@ -63,7 +63,7 @@ void sweep_own(struct sweep *sweep, uint64_t id, const void *owner);
 /* Spam that was found, and where to put the texts of all recipients who share its number. */
 struct sweep_spam {
     const struct sweep_row *found;
-    struct codec_list *recipients;
+    union codec_texts *recipients;
 };
 
 /* Searches again by sender and minute, because the first search may have shown only one recipient's row. The lists

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/appliance_calls.h"
 #include "protocol/pivot.h"
@@ -197,7 +198,7 @@ static const char *default_port(struct slice scheme)
 /* NULL if HTML writes `c` as it is. */
 static const struct reference *find_reference(char c)
 {
-    for (size_t i = 0; i < sizeof references / sizeof references[0]; i++) {
+    for (size_t i = 0; i < COUNT(references); i++) {
         if (references[i].character == c) {
             return &references[i];
         }
@@ -403,7 +404,7 @@ static bool take_reference(struct slice *text, const struct reference *reference
     (void)snprintf(numbers[1], sizeof numbers[1], "&#0%u;", c);
     (void)snprintf(numbers[2], sizeof numbers[2], "&#x%x;", c);
     (void)snprintf(numbers[3], sizeof numbers[3], "&#x%X;", c);
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < COUNT(numbers); i++) {
         if (take(text, slice_of(numbers[i]))) {
             return true;
         }

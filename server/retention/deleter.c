@@ -182,11 +182,11 @@ static const struct chore_row proving_row = {
 /* Were the index of a record lost before the ledger counts it, nobody would ever know. */
 static bool is_in_ledger(struct store *store, const struct records_delete *command)
 {
-    const struct deleted_record *records = command->records.items;
     struct arena arena = {0};
     struct archive_view view;
-    const bool is_counted = !failed(store_archive(store, &arena, &view)) &&
-                            records[command->records.count - 1].sequence <= view.counted_mark;
+    const bool is_counted =
+        !failed(store_archive(store, &arena, &view)) &&
+        command->records.items[command->records.count - 1].sequence <= view.counted_mark;
     arena_release(&arena);
     return is_counted;
 }

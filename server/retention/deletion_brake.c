@@ -5,6 +5,8 @@
  */
 #include "deletion_brake.h"
 
+#include "base/units.h"
+
 /* Of the deletion log: far more than one day adds. */
 #define LINES_READ 256U
 
@@ -27,16 +29,16 @@ struct status brake_read(struct store *store, const struct retention_view *view,
                          struct brake out[RETENTION_CLASS_COUNT])
 {
     struct arena arena = {0};
-    struct codec_list log = {0};
+    union list_of_deletion_line log = {0};
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         out[i] = (struct brake){.allowance = BRAKE_DAYS * view->classes[i].busiest_day_count};
     }
     const struct status status = store_deletion_log(store, &arena, 0, LINES_READ, &log);
     /* Leaders whose clocks differ leave lines of other days among today's. */
     for (size_t i = 0; i < log.count; i++) {
-        const struct deletion_line *line = (const struct deletion_line *)log.items + i;
+        const struct deletion_line *line = log.items + i;
         if (line->reason == DELETION_AGE && line->confirmed_by.size == 0 &&
-            line->began_ms / RETENTION_DAY_MS == now_ms / RETENTION_DAY_MS) {
+            line->began_ms / DAY_MS == now_ms / DAY_MS) {
             struct due_tally *today = &out[line->retention_class].today;
             *today = joined(
                 *today, (struct due_tally){line->record_count, line->oldest_ms, line->newest_ms});
@@ -50,7 +52,7 @@ bool brake_take(struct brake *brake, uint64_t time_ms, uint64_t record_count)
 {
     const struct due_tally after =
         joined(brake->today, (struct due_tally){record_count, time_ms, time_ms});
-    if (after.newest_ms - after.oldest_ms >= BRAKE_DAYS * RETENTION_DAY_MS &&
+    if (after.newest_ms - after.oldest_ms >= BRAKE_DAYS * DAY_MS &&
         after.count > brake->allowance) {
         return false;
     }
@@ -61,7 +63,7 @@ bool brake_take(struct brake *brake, uint64_t time_ms, uint64_t record_count)
 struct status brake_find_agreed_time(struct store *store, uint64_t now_ms, uint64_t *out_ms)
 {
     /* The day leaves room for a wrong time zone. */
-    const struct record_query query = {.until_ms = now_ms + RETENTION_DAY_MS};
+    const struct record_query query = {.until_ms = now_ms + DAY_MS};
     struct record_position position = {0};
     struct status status;
     size_t missing = WITNESS_COUNT;

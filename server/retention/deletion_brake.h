@@ -13,16 +13,17 @@
 #ifndef SERVER_DELETION_BRAKE_H
 #define SERVER_DELETION_BRAKE_H
 
+#include "base/units.h"
 #include "store/deletion_view.h"
 #include "store/retention_view.h"
 
 #define BRAKE_DAYS 2U
 
 /* The longest pause of the logs that casts no doubt on a clock: a week with both its weekends. */
-#define BRAKE_PAUSE_MS (10 * RETENTION_DAY_MS)
+#define BRAKE_PAUSE_MS (10 * DAY_MS)
 
 /* A backlog of more than this is reported: no ordinary downtime explains it. */
-#define BRAKE_BEHIND_MS (40 * RETENTION_DAY_MS)
+#define BRAKE_BEHIND_MS (40 * DAY_MS)
 
 /* Of one class. */
 struct brake {

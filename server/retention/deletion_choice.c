@@ -5,6 +5,7 @@
  */
 #include "deletion_choice.h"
 
+#include "base/units.h"
 #include "merge/message_story.h"
 
 /* Records of one command, after which it takes no further message: a few ms of apply. */
@@ -169,7 +170,7 @@ static bool is_in_grace(const struct choice *choice, uint64_t stored_at_ms)
 {
     const uint64_t now_ms = choice->query.now_ms;
     return choice->grace_ms > 0 && stored_at_ms + choice->grace_ms > now_ms &&
-           stored_at_ms <= now_ms + RETENTION_DAY_MS;
+           stored_at_ms <= now_ms + DAY_MS;
 }
 
 static bool is_chosen(const struct choice *choice, uint64_t sequence)
@@ -285,7 +286,7 @@ static struct status list_messages(const struct choice *choice, size_t count, st
     out->message_count = count;
     out->oldest_ms = messages[0].time_ms;
     out->newest_ms = messages[count - 1].time_ms;
-    out->records = (struct codec_list){
+    out->records = (union list_of_deleted_record){
         .items = arena_alloc(arena, records, sizeof(struct deleted_record)), .count = records};
     memcpy(out->records.items, choice->records.data, records * sizeof(struct deleted_record));
     return store_delete_blocks(choice->store, arena, out);
@@ -332,7 +333,7 @@ static struct status choose_aged(struct store *store, const struct deletion_rule
                             .size_max = BATCH_SIZE};
     struct brake brake = rules->brakes[bounds.retention_class];
     if (!out->is_confirmed) {
-        choice.grace_ms = grace_days * RETENTION_DAY_MS;
+        choice.grace_ms = grace_days * DAY_MS;
         choice.brake = &brake;
     }
     return choose(&choice, rules, arena, out);
@@ -394,7 +395,7 @@ static void size_up(const struct deletion_rules *rules, enum deletion_reason rea
             choice->size_max = size * COMPRESSION_SHARE;
         }
         /* Feeds wait for space, so a little disorder among the appliances must not stop it. */
-        choice->passing_ms = RETENTION_DAY_MS;
+        choice->passing_ms = DAY_MS;
     }
     choice->count_max = count < BATCH_COUNT ? count : BATCH_COUNT;
 }

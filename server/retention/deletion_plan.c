@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/units.h"
 #include "merge/file_sweep.h"
 
 /* Of the records that are too old, those stored last are looked at for their appliances: so many one by one, and as
@@ -108,7 +109,7 @@ static struct status find_expired(struct store *store, const struct due_query *q
         const struct record_view *record = &records[i].record;
         const uint64_t cutoff_ms = retention_cutoff(days, record->stored_at_ms);
         if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms &&
-            record->stored_at_ms + GRACE_DAYS * RETENTION_DAY_MS > query->now_ms &&
+            record->stored_at_ms + GRACE_DAYS * DAY_MS > query->now_ms &&
             !is_malware(store, record)) {
             note_expired(plans, query->retention_class, record,
                          record->observed_at_ms + BRAKE_PAUSE_MS < cutoff_ms);
@@ -262,7 +263,7 @@ static struct status find_period(struct store *store, const struct deletion_rule
     uint64_t too_early_ms = tally.count > plan->count ? tally.oldest_ms : tally.newest_ms;
     plan->from_ms = tally.oldest_ms;
     plan->before_ms = tally.newest_ms + 1;
-    while (!failed(status) && plan->before_ms - too_early_ms > RETENTION_HOUR_MS / 60) {
+    while (!failed(status) && plan->before_ms - too_early_ms > HOUR_MS / 60) {
         query.before_ms = too_early_ms + (plan->before_ms - too_early_ms) / 2;
         status = store_due_count(store, &query, &tally);
         if (tally.count >= plan->count) {

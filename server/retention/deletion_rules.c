@@ -6,6 +6,7 @@
 #include "deletion_rules.h"
 
 #include "base/number.h"
+#include "base/units.h"
 #include "protocol/record.h"
 #include "store/archive.h"
 #include "store/command.h"
@@ -64,7 +65,7 @@ static struct future_rules read_future(const struct retention_class_view *view,
     /* It is 0 while only earlier releases have deleted. */
     const uint64_t floor_ms = state->complete_floor_ms[retention_class];
     if (floor_ms != 0 && view->complete_from_ms > all->future_from_ms &&
-        view->complete_from_ms > floor_ms + RETENTION_DAY_MS) {
+        view->complete_from_ms > floor_ms + DAY_MS) {
         rules.complete_from_ms = view->complete_from_ms;
     }
     if (confirmed->record_count > 0) {
@@ -156,8 +157,7 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         store_size(store, &size);
         *out = (struct deletion_rules){
             .now_ms = now_ms,
-            .future_from_ms =
-                now_ms - now_ms % RETENTION_HOUR_MS + RETENTION_HOUR_MS + RETENTION_DAY_MS,
+            .future_from_ms = now_ms - now_ms % HOUR_MS + HOUR_MS + DAY_MS,
             .can_plan = view->is_counted,
             .is_paused = store_is_paused(store),
             .records = {.amount = export.retained, .configured = retention_records_max(config)},

@@ -6,6 +6,7 @@
 #include "intake.h"
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/records.h"
 #include "protocol/protocol.h"
 #include "protocol/record.h"
@@ -26,7 +27,7 @@
 #define FUTURE_PERCENT_MAX 90U
 
 /* The backlog of a feed that was down. */
-#define LATE_MS (7 * RETENTION_DAY_MS)
+#define LATE_MS (7 * DAY_MS)
 
 /* One submission at a time always fits below the limit, so a large one does not wait for ever. */
 static bool has_room(const struct intake *intake, const struct store_size *size, uint64_t size_max)
@@ -39,8 +40,7 @@ static bool has_room(const struct intake *intake, const struct store_size *size,
 /* Today's traffic, or the backlog of a feed. */
 static bool is_current(const struct record_put *put, uint64_t now_ms)
 {
-    return put->observed_at_ms + LATE_MS >= now_ms &&
-           put->observed_at_ms <= now_ms + RETENTION_DAY_MS;
+    return put->observed_at_ms + LATE_MS >= now_ms && put->observed_at_ms <= now_ms + DAY_MS;
 }
 
 /* The time from which on such a record is taken. It displaces an older record. Within its retention it also displaces

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "merge/message_story.h"
 #include "protocol/record_verdict.h"
 #include "store/retention_view.h"
@@ -16,7 +17,7 @@
 #define BATCH_COUNT 2000U
 
 /* A log that is pushed daily is a day late, and a wrong zone adds up to another. */
-#define LIVE_MS (2 * RETENTION_DAY_MS)
+#define LIVE_MS (2 * DAY_MS)
 
 /* Few messages have more revisions, and a whole page is costly to clear. */
 #define REVISIONS_USUAL 8U
@@ -26,7 +27,7 @@ _Static_assert(BATCH_COUNT + STORE_PAGE_MAX <= DELETION_RECORDS_MAX_COUNT, "the 
 /* ---- Selecting ---- */
 
 /* The spans of a log's appliances overlap. All records among their sequences are the import's, so they are joined. */
-static void join_spans(struct codec_list *list)
+static void join_spans(union list_of_import_span *list)
 {
     struct import_span *spans = list->items;
     size_t count = 0;

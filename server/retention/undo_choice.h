@@ -26,7 +26,7 @@ struct undo_choice {
     /* With `through`. */
     struct rpc_undo asked;
     /* Of struct import_span: those of `asked.id`. */
-    struct codec_list spans;
+    union list_of_import_span spans;
     /* Monotonic. */
     uint64_t end_at_ms;
 

@@ -69,7 +69,7 @@ static struct status load_names(struct resolver *resolver)
 {
     struct arena *arena = &resolver->call->arena;
     const struct daemon *daemon = resolver->call->daemon;
-    struct codec_list member_list = {0};
+    union list_of_member member_list = {0};
     struct entries_view logins = {0};
     struct status status =
         store_appliances(daemon->store, arena, clock_now_ms(), &resolver->listed);

@@ -267,7 +267,7 @@ static void learn_member(struct rpc_doors *doors, const struct member *member)
 static void learn_members(struct rpc_doors *doors)
 {
     struct arena arena = {0};
-    struct codec_list members = {0};
+    union list_of_member members = {0};
     if (doors->daemon->store != NULL &&
         !failed(store_members(doors->daemon->store, &arena, &members))) {
         const struct member *member = members.items;

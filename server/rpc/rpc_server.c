@@ -9,16 +9,17 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "node/daemon.h"
 #include "rpc_caller.h"
 #include "rpc_connection.h"
 
-#define UNSENT_SIZE_MAX (16U << 20U)     /* Bytes of answers that wait on one connection. */
-#define STRANGER_LIFE_MS UINT64_C(60000) /* Of a connection without a certificate. */
-#define IDLE_MS UINT64_C(3600000)        /* Of any connection. */
+#define UNSENT_SIZE_MAX (16U << 20U) /* Bytes of answers that wait on one connection. */
+#define STRANGER_LIFE_MS MINUTE_MS   /* Of a connection without a certificate. */
+#define IDLE_MS HOUR_MS              /* Of any connection. */
 #define STUCK_MS                                                                                   \
-    UINT64_C(10000) /* No byte comes of a message that was begun, or goes of an answer. */
-#define MESSAGE_MS UINT64_C(60000) /* A message is whole by then, however it drips. */
+    UINT64_C(10000)          /* No byte comes of a message that was begun, or goes of an answer. */
+#define MESSAGE_MS MINUTE_MS /* A message is whole by then, however it drips. */
 #define SOCKET_MODE 0660
 
 void rpc_server_finish_close(struct rpc_server *server)

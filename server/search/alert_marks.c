@@ -6,12 +6,13 @@
 #include "alert_marks.h"
 
 #include "base/number.h"
+#include "base/units.h"
 #include "protocol/record_judgement.h"
 #include "protocol/search_results.h"
 
 /* As far as a triage looks back, and as long as a case takes in later mail of its campaign. */
-#define LEAD_MS UINT64_C(86400000)
-#define AGE_MS (30 * UINT64_C(86400000))
+#define LEAD_MS DAY_MS
+#define AGE_MS (30 * DAY_MS)
 
 bool alert_marks_is_near(const struct alert_view *alert, const struct message_record *record)
 {
@@ -29,7 +30,7 @@ static uint64_t weigh(const struct alert_view *alert)
 /* A page of held mail asks for each of its rows, so a search is parsed only once. One that is invalid finds nothing. */
 static bool is_found(struct alert_marks *marks, size_t index, const struct message_record *record)
 {
-    const struct alert_view *alert = (const struct alert_view *)marks->alerts.items + index;
+    const struct alert_view *alert = marks->alerts.items + index;
     struct search_terms *terms = marks->searches[index];
     if (terms == NULL) {
         terms = marks->searches[index] = arena_alloc(marks->arena, 1, sizeof *terms);
@@ -54,7 +55,7 @@ struct danger_alert alert_marks_find(struct alert_marks *marks, const struct mes
         marks->searches = arena_alloc(marks->arena, marks->alerts.count, sizeof(void *));
     }
     for (size_t i = 0; !failed(marks->status) && i < marks->alerts.count; i++) {
-        const struct alert_view *alert = (const struct alert_view *)marks->alerts.items + i;
+        const struct alert_view *alert = marks->alerts.items + i;
         if (weigh(alert) > weight && alert_marks_is_near(alert, record) &&
             is_found(marks, i, record)) {
             weight = weigh(alert);

@@ -22,7 +22,7 @@ struct alert_marks {
     struct status status;
     /* Private to alert_marks.c. */
     bool is_read;
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     struct search_terms **searches;
 };
 

@@ -11,15 +11,16 @@
 #include "base/array.h"
 #include "base/hex.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "merge/message_inherit.h"
 #include "node/view_text.h"
 
 /* Bytes of a digest in a key. */
 #define KEY_SIZE 7
 /* A log that is read in a wrong zone can date a message after its case. */
-#define CLOCK_SLACK_MS UINT64_C(86400000)
+#define CLOCK_SLACK_MS DAY_MS
 /* A copy may be released so long after the case of its original. */
-#define HOLD_MS_MAX (30 * UINT64_C(86400000))
+#define HOLD_MS_MAX (30 * DAY_MS)
 
 struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t mid,
                             struct slice sender)
@@ -34,7 +35,7 @@ struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t m
     return arena_copy(arena, slice_of(key));
 }
 
-static bool has_key(struct codec_list keys, struct slice key)
+static bool has_key(union codec_texts keys, struct slice key)
 {
     return key.size > 0 && keys.count > 0 &&
            bsearch(&key, keys.items, keys.count, sizeof key, slices_order) != NULL;

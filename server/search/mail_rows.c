@@ -47,14 +47,14 @@ static bool is_on_earlier_page(const struct mail_rows *rows, const struct messag
 }
 
 static void add_findings(const struct message_record *record, struct arena *arena,
-                         struct codec_list *all)
+                         union codec_texts *all)
 {
-    struct codec_list own;
+    union codec_texts own;
     record_findings(record, arena, &own);
     for (size_t i = 0; i < own.count && all->count < RECORD_FINDINGS_MAX; i++) {
-        const struct slice finding = ((const struct slice *)own.items)[i];
+        const struct slice finding = own.items[i];
         if (!slices_have(all->items, all->count, finding)) {
-            ((struct slice *)all->items)[all->count++] = finding;
+            all->items[all->count++] = finding;
         }
     }
 }

@@ -10,7 +10,7 @@
 #ifndef SERVER_MAIL_ROWS_H
 #define SERVER_MAIL_ROWS_H
 
-#include "protocol/deliveries.h"
+#include "protocol/schema/deliveries.h"
 #include "record_page.h"
 #include "search_plan.h"
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "node/call.h"
@@ -355,7 +356,7 @@ static struct status flush_for(struct store *store, const struct record_query *q
         {.kind = RECORD_KEY_NOT_STORED, .value = slice_of(NOT_STORED_FILES)},
     };
     struct status status = store_flush_for(store, query);
-    for (size_t i = 0; !failed(status) && i < sizeof gaps / sizeof gaps[0]; i++) {
+    for (size_t i = 0; !failed(status) && i < COUNT(gaps); i++) {
         status = store_flush_for(store, &(struct record_query){.keys = {gaps[i]}, .key_count = 1});
     }
     return status;

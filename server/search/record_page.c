@@ -68,7 +68,7 @@ static size_t put_asked_first(const struct search_terms *terms, union delivery_l
 }
 
 /* Together they list no more recipients than a record does, and each at least one. */
-static void cut_results(struct codec_list *list)
+static void cut_results(union list_of_record_result *list)
 {
     struct record_result *results = list->items;
     list->count = list->count < MESSAGE_OUTCOMES_MAX ? list->count : MESSAGE_OUTCOMES_MAX;
@@ -155,7 +155,8 @@ static void confirm_actions(struct message_record *record, struct arena *arena)
 }
 
 /* Complete the row, and write it to `page->scratch`. */
-static struct codec_list list_details(const struct message_record *record, struct arena *arena)
+static union list_of_rpc_search_key list_details(const struct message_record *record,
+                                                 struct arena *arena)
 {
     struct rpc_search_key *details = arena_alloc(arena, RPC_DETAILS_MAX, sizeof *details);
     size_t count = 0;
@@ -166,7 +167,7 @@ static struct codec_list list_details(const struct message_record *record, struc
             details[count++] = (struct rpc_search_key){slice_of(key->name), values[i]};
         }
     }
-    return (struct codec_list){details, count};
+    return (union list_of_rpc_search_key){.items = details, .count = count};
 }
 
 static struct status encode_row(struct record_page *page, struct rpc_record *row,
@@ -213,8 +214,10 @@ struct status record_page_put(struct record_page *page, size_t index,
         .findings = facts.findings,
         .class = slice_of(record_class(&story->whole)),
         .tls_in = slice_of(record_tls_in(&story->whole)),
-        .history = page->tells_history ? story->history : (struct codec_list){0},
     };
+    if (page->tells_history) {
+        row.history = story->history;
+    }
     struct status status = encode_row(page, &row, facts.deliveries);
     if (failed(status)) {
         return status;
@@ -248,10 +251,9 @@ struct status record_page_add(struct record_page *page, const struct message_sto
 
 static bool is_held(const struct rpc_record *row)
 {
-    const struct record_result *results = row->results.items;
     bool found = false;
     for (size_t i = 0; i < row->results.count && !found; i++) {
-        found = slice_is(results[i].disposition, "quarantined");
+        found = slice_is(row->results.items[i].disposition, MESSAGE_DISPOSITION_QUARANTINED);
     }
     return found;
 }

@@ -45,7 +45,7 @@ MUST_USE struct status record_page_add(struct record_page *page, const struct me
 struct row_facts {
     union delivery_list deliveries;
     /* As from record_findings(). */
-    struct codec_list findings;
+    union codec_texts findings;
 };
 
 /* The same with the caller's facts. The row replaces the one at `index`, unless that is the page's end. */

@@ -5,6 +5,7 @@
  */
 #include "search_match.h"
 
+#include "base/array.h"
 #include "protocol/delivery.h"
 #include "protocol/value_question.h"
 
@@ -371,7 +372,7 @@ void search_match_keep_current(struct search_match *match)
             keep_current_by(match, rest, &query.keys[0]);
         }
     }
-    for (size_t i = 0; i < sizeof common / sizeof common[0]; i++) {
+    for (size_t i = 0; i < COUNT(common); i++) {
         keep_current_by(match, rest, &common[i]);
     }
     selection_keep_current(selection, rest, NULL, 0);

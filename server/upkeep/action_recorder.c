@@ -55,9 +55,9 @@ static void end_turn(struct action_recorder *recorder, bool is_stored)
 static struct status choose_actions(struct action_recorder *recorder, uint64_t now_ms)
 {
     struct store *store = recorder->chore.daemon->store;
-    struct codec_list newest = {0};
+    union list_of_action_view newest = {0};
     struct status status = store_actions(store, &recorder->arena, 0, 1, &newest);
-    const uint64_t last = newest.count > 0 ? ((const struct action_view *)newest.items)->number : 0;
+    const uint64_t last = newest.count > 0 ? newest.items->number : 0;
     for (uint64_t number = last;
          !failed(status) && number > 0 && last - number < STORE_ACTIONS_MAX &&
          recorder->action_count < RECORDER_TURN_MAX;

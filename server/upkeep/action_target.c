@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "merge/message_merge.h"
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
@@ -20,7 +21,7 @@
 #include "store/remedy_kind.h"
 
 /* A log may be read in a wrong zone. */
-#define ZONE_MS UINT64_C(86400000)
+#define ZONE_MS DAY_MS
 /* A quarantine shows the minute at which a message came. */
 #define ARRIVAL_MS UINT64_C(120000)
 #define CANDIDATES_MAX 500U
@@ -49,7 +50,7 @@ static bool is_spam(const struct action_view *action)
     return action->quarantine.size == 0;
 }
 
-static struct codec_list recipients_with(struct codec_list list, struct slice words,
+static union codec_texts recipients_with(union list_of_message_outcome list, struct slice words,
                                          struct arena *arena)
 {
     const struct message_outcome *outcomes = list.items;
@@ -60,14 +61,14 @@ static struct codec_list recipients_with(struct codec_list list, struct slice wo
             found[count++] = outcomes[i].recipient;
         }
     }
-    return (struct codec_list){found, count};
+    return (union codec_texts){.items = found, .count = count};
 }
 
 /* Texts: the recipients whose response, now or earlier, has these words. */
-static struct codec_list answered_with(struct search *search, const struct message_story *story,
+static union codec_texts answered_with(struct search *search, const struct message_story *story,
                                        struct slice words)
 {
-    const struct codec_list now = recipients_with(story->whole.outcomes.any, words, &search->arena);
+    const union codec_texts now = recipients_with(story->whole.outcomes, words, &search->arena);
     return now.count > 0 ? now : recipients_with(story->history, words, &search->arena);
 }
 
@@ -223,9 +224,8 @@ static struct status find(struct search *search, struct archive_reach *reach, bo
 
 static bool has_outcome_for(const struct message_record *message, struct slice recipient)
 {
-    const struct message_outcome *outcomes = message->outcomes.items;
     for (size_t i = 0; i < message->outcomes.count; i++) {
-        if (slice_compare_caseless(outcomes[i].recipient, recipient) == 0) {
+        if (slice_compare_caseless(message->outcomes.items[i].recipient, recipient) == 0) {
             return true;
         }
     }
@@ -246,12 +246,12 @@ static size_t count_held(const struct message_record *message, struct arena *are
 static void name_recipients(struct search *search, struct message_action *out)
 {
     const struct message_record *message = &search->best->whole;
-    const struct codec_list logged = answered_with(search, search->best, search->acceptance);
-    const struct codec_list named = logged.count > 0 ? logged : search->action->held_for;
+    const union codec_texts logged = answered_with(search, search->best, search->acceptance);
+    const union codec_texts named = logged.count > 0 ? logged : search->action->held_for;
     /* A roster keeps no responses. */
     bool is_known = named.count > 0 && message->roster.size == 0;
     for (size_t i = 0; is_known && i < named.count; i++) {
-        is_known = has_outcome_for(message, ((const struct slice *)named.items)[i]);
+        is_known = has_outcome_for(message, named.items[i]);
     }
     if (is_known && (logged.count > 0 || named.count < message->outcomes.count)) {
         out->recipients = named;

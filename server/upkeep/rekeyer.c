@@ -93,9 +93,8 @@ static bool stays(const struct outdated_record *record, uint64_t kind)
  * cluster of level 1 did not store. */
 static bool was_left_uncounted(const struct outdated_record *record)
 {
-    const struct index_key *keys = record->keys.items;
     for (size_t i = 0; i < record->keys.count; i++) {
-        if (keys[i].kind == RECORD_KEY_CLASS) {
+        if (record->keys.items[i].kind == RECORD_KEY_CLASS) {
             return false;
         }
     }

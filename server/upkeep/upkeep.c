@@ -45,7 +45,7 @@ static struct status begin_purge(struct chore *chore, uint64_t now_ms)
 }
 
 /* The highest level that all members know; 0 without any. */
-static uint64_t known_to_all(const struct codec_list *members)
+static uint64_t known_to_all(const union list_of_member *members)
 {
     const struct member *member = members->items;
     uint64_t lowest = 0;
@@ -62,7 +62,7 @@ static uint64_t known_to_all(const struct codec_list *members)
 static struct status begin_level(struct chore *chore, uint64_t now_ms)
 {
     struct cluster_view cluster;
-    struct codec_list members;
+    union list_of_member members;
     (void)now_ms;
     if (failed(store_cluster(chore->daemon->store, &chore->arena, &cluster)) ||
         failed(store_members(chore->daemon->store, &chore->arena, &members))) {

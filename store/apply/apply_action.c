@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "audit.h"
+#include "base/units.h"
 #include "catalogue/remedies.h"
 #include "precondition.h"
 #include "rows/action_row.h"
@@ -86,7 +87,7 @@ enum refusal apply_action_settle(struct apply *apply, const struct action_settle
 
 /* ---- Expiries ---- */
 
-#define RETRY_MS_MIN UINT64_C(60000)
+#define RETRY_MS_MIN MINUTE_MS
 #define RETRY_MS_MAX (RETRY_MS_MIN * 60 * 24)
 
 static bool has_room_for_expiries(struct txn *txn, const struct remedy_ask *remedies, size_t count)
@@ -142,7 +143,6 @@ static void postpone_expiry(struct apply *apply, const struct remedy_ask *remedy
 /* A listing that fails at one gateway stays at the others, and expires there. */
 static void schedule_expiry(struct txn *txn, const struct action_view *row)
 {
-    const struct remedy_outcome *all = row->outcomes.items;
     struct block_expiry known = {0};
     if (!remedy_row(row->remedy)->adds_term || row->state == ACTION_ASKED ||
         (block_expiry_row_get(txn, row->term_id, &known) && known.listing > row->number)) {
@@ -150,7 +150,7 @@ static void schedule_expiry(struct txn *txn, const struct action_view *row)
     }
     bool is_listed = row->may_be_sent;
     for (size_t i = 0; i < row->outcomes.count; i++) {
-        is_listed |= all[i].state == ACTION_DONE;
+        is_listed |= row->outcomes.items[i].state == ACTION_DONE;
     }
     const uint64_t casebook = row->casebook != 0 ? row->casebook : known.casebook;
     if (row->expires_ms == 0) {
@@ -242,28 +242,29 @@ static uint64_t case_of(struct txn *txn, const struct remedy_ask *remedy)
 
 static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uint64_t batch)
 {
-    const struct slice *names = remedy->appliances.items;
     struct remedy_outcome outcomes[STORE_ENTRIES_MAX];
     for (size_t i = 0; i < remedy->appliances.count; i++) {
-        outcomes[i] = (struct remedy_outcome){.appliance = names[i], .state = ACTION_ASKED};
+        outcomes[i] = (struct remedy_outcome){.appliance = remedy->appliances.items[i],
+                                              .state = ACTION_ASKED};
     }
-    add_action(apply, &remedy->ask,
-               (struct action_view){.remedy = remedy->remedy,
-                                    .outcomes = {outcomes, remedy->appliances.count},
-                                    .quarantine = remedy->quarantine,
-                                    .mid = remedy->mid,
-                                    .gateway_mid = remedy->gateway_mid,
-                                    .gateway_host = remedy->gateway_host,
-                                    .generation = remedy->generation,
-                                    .casebook = case_of(apply->txn, remedy),
-                                    .serial = remedy->serial,
-                                    .recipient = remedy->recipient,
-                                    .received_ms = remedy->received_ms,
-                                    .held_for = remedy->held_for,
-                                    .search = remedy->search,
-                                    .term_id = remedy->term_id,
-                                    .expires_ms = remedy->expires_ms,
-                                    .batch = batch});
+    add_action(
+        apply, &remedy->ask,
+        (struct action_view){.remedy = remedy->remedy,
+                             .outcomes = {.items = outcomes, .count = remedy->appliances.count},
+                             .quarantine = remedy->quarantine,
+                             .mid = remedy->mid,
+                             .gateway_mid = remedy->gateway_mid,
+                             .gateway_host = remedy->gateway_host,
+                             .generation = remedy->generation,
+                             .casebook = case_of(apply->txn, remedy),
+                             .serial = remedy->serial,
+                             .recipient = remedy->recipient,
+                             .received_ms = remedy->received_ms,
+                             .held_for = remedy->held_for,
+                             .search = remedy->search,
+                             .term_id = remedy->term_id,
+                             .expires_ms = remedy->expires_ms,
+                             .batch = batch});
     postpone_expiry(apply, remedy, apply->value);
 }
 
@@ -365,7 +366,7 @@ static void audit_item(struct apply *apply, struct command *item)
 /* Failed actions give way, the oldest first, so that a large batch can be tried again in its case. */
 static bool has_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
 {
-    struct codec_list filed;
+    union list_of_action_view filed;
     case_action_list(txn, casebook, &filed);
     const struct action_view *all = filed.items;
     for (size_t i = 0; i < filed.count; i++) {
@@ -376,7 +377,7 @@ static bool has_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
 
 static void make_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
 {
-    struct codec_list filed;
+    union list_of_action_view filed;
     case_action_list(txn, casebook, &filed);
     const struct action_view *all = filed.items;
     size_t total = filed.count + count;
@@ -412,11 +413,11 @@ static enum refusal check_room(struct txn *txn, const struct remedies_ask *batch
 
 static void add_batch(struct apply *apply, const struct remedies_ask *batch, uint64_t casebook)
 {
-    const struct remedy_ask *items = batch->items.items;
     const uint64_t first = action_row_last(apply->txn) + 1;
     make_room_in_case(apply->txn, casebook, batch->items.count);
     for (size_t i = 0; i < batch->items.count; i++) {
-        struct command item = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = items[i]};
+        struct command item = {.type = COMMAND_REMEDY_ASK,
+                               .body.remedy_ask = batch->items.items[i]};
         item.body.remedy_ask.casebook = casebook;
         add_remedy(apply, &item.body.remedy_ask, first);
         audit_item(apply, &item);

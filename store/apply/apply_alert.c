@@ -14,13 +14,13 @@
 struct alerts {
     struct apply *apply;
     struct alert_counters counters;
-    struct codec_list rows; /* struct alert_view */
+    union list_of_alert_view rows;
 };
 
 static void delete_expired(struct alerts *alerts)
 {
     for (size_t at = alerts->rows.count; at-- > 0;) {
-        const uint64_t done_ms = ((const struct alert_view *)alerts->rows.items)[at].done_ms;
+        const uint64_t done_ms = alerts->rows.items[at].done_ms;
         if (done_ms != 0 && done_ms + ALERT_KEPT_MS <= alerts->apply->stamp->at_ms) {
             alert_rows_remove(alerts->apply->txn, &alerts->rows, &alerts->counters, at);
         }
@@ -52,7 +52,7 @@ static void enter_without_room(struct alerts *alerts, struct alert_finding findi
 {
     finding.scope = ALERT_SCOPE_KIND;
     for (size_t at = alerts->rows.count; at-- > 0;) {
-        struct alert_view *alert = (struct alert_view *)alerts->rows.items + at;
+        struct alert_view *alert = alerts->rows.items + at;
         if (alert->done_ms == 0 && alert->finding.kind == finding.kind &&
             alert->finding.scope == ALERT_SCOPE_KIND) {
             put_sum(alerts, alert, finding, &alert->finding);
@@ -65,7 +65,7 @@ static void enter_without_room(struct alerts *alerts, struct alert_finding findi
 static void enter_finding(struct alerts *alerts, const struct alert_finding *finding)
 {
     for (size_t at = alerts->rows.count; at-- > 0;) {
-        struct alert_view *alert = (struct alert_view *)alerts->rows.items + at;
+        struct alert_view *alert = alerts->rows.items + at;
         if (alert_grows(alert, alerts->apply->stamp->at_ms) &&
             alert_finding_is_same(&alert->finding, finding)) {
             put_sum(alerts, alert, alert->finding, finding);
@@ -97,14 +97,14 @@ enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *
         (raise->through == raise->after && raise->findings.count > 0)) {
         return REFUSAL_FIELD;
     }
-    const struct codec_list rows = alert_rows_all(apply->txn);
+    const union list_of_alert_view rows = alert_rows_all(apply->txn);
     if (rows.items == NULL) {
         return REFUSAL_NONE;
     }
     alerts.rows = rows;
     delete_expired(&alerts);
     for (size_t i = 0; i < raise->findings.count; i++) {
-        enter_finding(&alerts, (const struct alert_finding *)raise->findings.items + i);
+        enter_finding(&alerts, raise->findings.items + i);
     }
     alerts.counters.mark = raise->through;
     alerts.counters.changes += raise->findings.count;
@@ -144,12 +144,11 @@ enum refusal apply_alert_close(struct apply *apply, const struct alert_close *cl
 
 enum refusal apply_alerts_close(struct apply *apply, const struct alerts_close *close)
 {
-    const struct closed_alert *all = close->alerts.items;
     apply->is_repetition = true;
     for (size_t i = 0; i < close->alerts.count; i++) {
         struct alert_view alert;
-        if (!alert_row_get(apply->txn, all[i].number, &alert) || alert.done_ms != 0 ||
-            alert.finding.kind == ALERT_RELEASE) {
+        if (!alert_row_get(apply->txn, close->alerts.items[i].number, &alert) ||
+            alert.done_ms != 0 || alert.finding.kind == ALERT_RELEASE) {
             continue;
         }
         if (close->verdict != ALERT_VERDICT_NONE) {
@@ -192,7 +191,7 @@ enum refusal apply_alert_reopen(struct apply *apply, const struct alert_reopen *
 
 enum refusal apply_release_ask(struct apply *apply, const struct release_ask *ask)
 {
-    const struct codec_list rows = alert_rows_all(apply->txn);
+    const union list_of_alert_view rows = alert_rows_all(apply->txn);
     if (rows.items == NULL || alert_release_find(rows, ask) != NULL) {
         apply->is_repetition = true;
         return REFUSAL_NONE;
@@ -206,7 +205,7 @@ enum refusal apply_release_ask(struct apply *apply, const struct release_ask *as
                                           .first_ms = ask->start_ms,
                                           .last_ms = ask->start_ms,
                                           .count = 1,
-                                          .people = {&person, 1},
+                                          .people = {.items = &person, .count = 1},
                                           .value = ask->sender,
                                           .detail = ask->subject};
     const struct release_view release = {.serial = ask->serial,
@@ -246,7 +245,7 @@ enum refusal apply_release_settle(struct apply *apply, const struct release_sett
 /* ---- Watches ---- */
 
 /* The index of the watch of that name; the count if there is none. */
-static size_t find_watch(struct codec_list watches, struct slice name)
+static size_t find_watch(union list_of_watch_view watches, struct slice name)
 {
     const struct watch_view *all = watches.items;
     size_t at = 0;
@@ -258,11 +257,11 @@ static size_t find_watch(struct codec_list watches, struct slice name)
 
 enum refusal apply_watch_add(struct apply *apply, const struct watch_add *add)
 {
-    const struct codec_list watches = watch_rows_get(apply->txn);
+    const union list_of_watch_view watches = watch_rows_get(apply->txn);
     struct watch_view all[STORE_WATCHES_MAX];
     uint64_t indicator_count = add->indicators.count;
     for (size_t i = 0; i < watches.count; i++) {
-        all[i] = ((const struct watch_view *)watches.items)[i];
+        all[i] = watches.items[i];
         indicator_count += all[i].indicator_count;
     }
     if (add->name.size == 0 || find_watch(watches, add->name) < watches.count ||
@@ -277,14 +276,15 @@ enum refusal apply_watch_add(struct apply *apply, const struct watch_add *add)
                                              .after = apply->txn->head->export.last_sequence,
                                              .created_ms = apply->stamp->at_ms,
                                              .created_by = apply->stamp->actor};
-    watch_rows_put(apply->txn, (struct codec_list){all, watches.count + 1});
+    watch_rows_put(apply->txn,
+                   (union list_of_watch_view){.items = all, .count = watches.count + 1});
     watch_indicators_put(apply->txn, add->name, add->indicators);
     return REFUSAL_NONE;
 }
 
 enum refusal apply_watch_remove(struct apply *apply, const struct watch_remove *remove)
 {
-    struct codec_list watches = watch_rows_get(apply->txn);
+    union list_of_watch_view watches = watch_rows_get(apply->txn);
     struct watch_view *all = watches.items;
     const size_t at = find_watch(watches, remove->name);
     if (at == watches.count) {
@@ -293,6 +293,6 @@ enum refusal apply_watch_remove(struct apply *apply, const struct watch_remove *
     watches.count--;
     memmove(&all[at], &all[at + 1], (watches.count - at) * sizeof *all);
     watch_rows_put(apply->txn, watches);
-    watch_indicators_put(apply->txn, remove->name, (struct codec_list){0});
+    watch_indicators_put(apply->txn, remove->name, (union list_of_observable){0});
     return REFUSAL_NONE;
 }

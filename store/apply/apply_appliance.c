@@ -4,14 +4,15 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "base/units.h"
 #include "rows/appliance_row.h"
 #include "store/command.h"
 
 /* The last `period_count` periods of `counts`, with `count` added to the one that has `at_ms`. They
  * are written to `out`, which has room for so many. */
-static struct codec_list add_count(struct codec_list counts, uint64_t at_ms, uint64_t count,
-                                   uint64_t period_ms, size_t period_count,
-                                   struct appliance_count *out)
+static union list_of_appliance_count add_count(union list_of_appliance_count counts, uint64_t at_ms,
+                                               uint64_t count, uint64_t period_ms,
+                                               size_t period_count, struct appliance_count *out)
 {
     const struct appliance_count *before = counts.items;
     struct appliance_count present = {.at_ms = at_ms - at_ms % period_ms, .count = count};
@@ -26,7 +27,7 @@ static struct codec_list add_count(struct codec_list counts, uint64_t at_ms, uin
         }
     }
     out[kept] = present;
-    return (struct codec_list){.items = out, .count = kept + (present.count > 0)};
+    return (union list_of_appliance_count){.items = out, .count = kept + (present.count > 0)};
 }
 
 static void put_arrival(struct apply *apply, struct appliance_row row,
@@ -43,13 +44,12 @@ static void put_arrival(struct apply *apply, struct appliance_row row,
     row.last_arrival_ms = at_ms;
     row.records = add_count(row.records, at_ms, arrival->records, APPLIANCE_STEP_MS,
                             APPLIANCE_STEPS, records);
-    row.lines =
-        add_count(row.lines, at_ms, arrival->lines, APPLIANCE_HOUR_MS, APPLIANCE_HOURS, lines);
+    row.lines = add_count(row.lines, at_ms, arrival->lines, HOUR_MS, APPLIANCE_HOURS, lines);
     row.lines_not_understood =
-        add_count(row.lines_not_understood, at_ms, arrival->lines_not_understood, APPLIANCE_HOUR_MS,
+        add_count(row.lines_not_understood, at_ms, arrival->lines_not_understood, HOUR_MS,
                   APPLIANCE_HOURS, not_understood);
-    row.misread = add_count(row.misread, at_ms, arrival->misread, APPLIANCE_HOUR_MS,
-                            APPLIANCE_HOURS, misread);
+    row.misread =
+        add_count(row.misread, at_ms, arrival->misread, HOUR_MS, APPLIANCE_HOURS, misread);
     if (arrival->current) {
         habit_of_row(&row.habit, &habit);
         habit_note(&habit, at_ms);
@@ -115,9 +115,8 @@ enum refusal apply_appliances_note(struct apply *apply, const struct appliances_
             put_arrival(apply, is_known ? row : first, &arrivals[i]);
         }
     }
-    const struct appliance_source *sources = note->sources.items;
     for (size_t i = 0; i < note->sources.count; i++) {
-        put_source(apply, &sources[i]);
+        put_source(apply, &note->sources.items[i]);
     }
     return REFUSAL_NONE;
 }

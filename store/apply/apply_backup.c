@@ -34,7 +34,7 @@ static enum refusal put_with_key(struct apply *apply, const struct backup_view *
     }
     all[count] = (struct backup_key){id, public_key, apply->stamp->at_ms, apply->stamp->actor};
     struct backup_view next = *row;
-    next.keys = (struct codec_list){.items = all, .count = count + 1};
+    next.keys = (union list_of_backup_key){.items = all, .count = count + 1};
     /* A new key also opens the snapshots of the present cluster key. */
     struct cluster_view cluster = cluster_of(apply);
     next.has_key = row->has_key || row->saved_epoch == cluster.key_epoch;

@@ -60,14 +60,15 @@ static void tell(struct merging *merging, enum case_deed deed, uint64_t count)
 }
 
 /* The items of `list` that the other one lacks, and that we did not touch there. */
-static struct codec_list observables_without(struct merging *merging, const struct codec_list *list,
-                                             const struct codec_list *other)
+static union list_of_observable observables_without(struct merging *merging,
+                                                    const union list_of_observable *list,
+                                                    const union list_of_observable *other)
 {
     const struct observable *items = list->items;
-    const struct codec_list *written = &merging->step->content.observables;
+    const union list_of_observable *written = &merging->step->content.observables;
     struct observable *left =
         arena_try_alloc(merging->apply->txn->arena, list->count, sizeof *left);
-    struct codec_list out = {.items = left};
+    union list_of_observable out = {.items = left};
     if (left == NULL) {
         txn_fail(merging->apply->txn, fail(STATUS_NO_MEMORY, "merge a case"));
         return out;
@@ -83,10 +84,10 @@ static struct codec_list observables_without(struct merging *merging, const stru
 
 static void merge_observables(struct merging *merging)
 {
-    const struct codec_list *base = &merging->base->observables;
-    const struct codec_list *cloud = &merging->cloud->observables;
-    struct codec_list gone = observables_without(merging, base, cloud);
-    struct codec_list new = observables_without(merging, cloud, base);
+    const union list_of_observable *base = &merging->base->observables;
+    const union list_of_observable *cloud = &merging->cloud->observables;
+    union list_of_observable gone = observables_without(merging, base, cloud);
+    union list_of_observable new = observables_without(merging, cloud, base);
     size_t dropped = case_drop_observables(merging->apply, merging->row, &gone);
     size_t added = case_add_observables(merging->apply, merging->row, &new, merging->by);
     if (dropped > 0) {
@@ -99,17 +100,17 @@ static void merge_observables(struct merging *merging)
 
 static bool wrote_text(const struct merging *merging, const struct case_text *text)
 {
-    const struct codec_list *written = &merging->step->content.texts;
+    const union list_of_case_text *written = &merging->step->content.texts;
     return case_text_find(written, text) < written->count;
 }
 
 static void merge_texts(struct merging *merging)
 {
-    const struct codec_list *base = &merging->base->texts;
-    const struct codec_list *cloud = &merging->cloud->texts;
+    const union list_of_case_text *base = &merging->base->texts;
+    const union list_of_case_text *cloud = &merging->cloud->texts;
     const struct case_text *old = base->items;
     const struct case_text *new = cloud->items;
-    struct codec_list *notes = &merging->row->notes;
+    union list_of_case_note_view *notes = &merging->row->notes;
     for (size_t i = 0; i < base->count; i++) {
         size_t at = case_note_find(notes, &old[i]);
         if (case_text_find(cloud, &old[i]) == cloud->count && at < notes->count &&

@@ -43,7 +43,7 @@ static void revise(struct apply *apply, struct case_view *row, enum case_deed de
     case_tell(apply, row, deed, count, apply->stamp->actor);
 }
 
-static bool are_good(const struct codec_list *observables)
+static bool are_good(const union list_of_observable *observables)
 {
     const struct observable *items = observables->items;
     for (size_t i = 0; i < observables->count; i++) {
@@ -282,7 +282,7 @@ static void write_handling(struct apply *apply, struct case_view *row, enum case
     row->changed_ms = apply->stamp->at_ms;
     case_tell(apply, row, deed, 0, apply->stamp->actor);
     if (deed == CASE_ASSIGNED && !failed(apply->txn->status)) {
-        ((struct case_activity *)row->activity.items)[0].owner = row->owner;
+        row->activity.items[0].owner = row->owner;
     }
     case_row_put(apply->txn, row);
 }

@@ -60,7 +60,7 @@ enum refusal apply_cluster_init(struct apply *apply, const struct cluster_init *
 /* While standalone there is one member, this node, and its standing is the cluster's. */
 static void set_standing(struct apply *apply, struct cluster_view *cluster, uint64_t standing)
 {
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     struct member *member = members.items;
     cluster->standing = standing;
     cluster_row_put(apply->txn, cluster);
@@ -101,7 +101,7 @@ enum refusal apply_level_raise(struct apply *apply, const struct level_raise *ra
     if (raise->level <= cluster.level) {
         return REFUSAL_FIELD;
     }
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     const struct member *member = members.items;
     bool any = false;
     for (size_t i = 0; i < members.count; i++) {
@@ -212,7 +212,8 @@ static bool token_is_open(const struct join_token_view *token, uint64_t at_ms)
 }
 
 /* The oldest token that can no longer be used, or NULL. */
-static const struct join_token_view *oldest_spent(const struct codec_list *tokens, uint64_t at_ms)
+static const struct join_token_view *oldest_spent(const union list_of_join_token_view *tokens,
+                                                  uint64_t at_ms)
 {
     const struct join_token_view *token = tokens->items;
     const struct join_token_view *oldest = NULL;
@@ -243,7 +244,8 @@ enum refusal apply_join_token_create(struct apply *apply, const struct join_toke
     if (row_get(apply->txn, TABLE_JOIN_TOKEN, create->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_NAME_EXISTS;
     }
-    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
+    union list_of_join_token_view tokens = {
+        .any = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec)};
     if (tokens.count >= STORE_TOKENS_MAX) {
         const struct join_token_view *spent = oldest_spent(&tokens, apply->stamp->at_ms);
         if (spent == NULL) {

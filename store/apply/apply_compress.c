@@ -34,13 +34,12 @@ static struct record_block *take_block(struct txn *txn, struct slice frame, uint
 
 enum refusal apply_records_compress(struct apply *apply, const struct records_compress *compress)
 {
-    const struct compressed_block *sent = compress->blocks.items;
     const uint64_t last = search_final_last(apply->txn);
     struct buffer identities = {0};
     identity_pages_reserve(apply->txn, compress->blocks.count, &identities);
     /* One block at a time: all together would not fit the processor's cache. */
     for (size_t i = 0; i < compress->blocks.count && !failed(apply->txn->status); i++) {
-        struct record_block *block = take_block(apply->txn, sent[i].frame, last);
+        struct record_block *block = take_block(apply->txn, compress->blocks.items[i].frame, last);
         if (block != NULL) {
             identity_pages_list(apply->txn, block, &identities);
             apply->value += (uint32_t)block->records.count;

@@ -104,7 +104,8 @@ enum refusal apply_credential_select(struct apply *apply, const struct credentia
     if (!find_credential(apply, select->name, &chosen)) {
         return REFUSAL_CREDENTIAL_UNKNOWN;
     }
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
+    union list_of_credential_view all = {
+        .any = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec)};
     struct credential_view *credential = all.items;
     for (size_t i = 0; i < all.count; i++) {
         bool selected = slice_equal(credential[i].name, select->name);
@@ -132,7 +133,8 @@ enum refusal apply_credential_remove(struct apply *apply, const struct credentia
 }
 
 /* A certificate names one operator, and no more than one. */
-static enum refusal check_operator(const struct codec_list *all, const struct operator_put *put)
+static enum refusal check_operator(const union list_of_operator_view *all,
+                                   const struct operator_put *put)
 {
     const struct operator_view *row = all->items;
     bool known = false;
@@ -173,7 +175,8 @@ enum refusal apply_operator_put(struct apply *apply, const struct operator_put *
         put->fingerprint.size != STORE_HASH_SIZE) {
         return REFUSAL_FIELD;
     }
-    struct codec_list all = rows_all(apply->txn, TABLE_OPERATOR, &operator_view_codec);
+    union list_of_operator_view all = {
+        .any = rows_all(apply->txn, TABLE_OPERATOR, &operator_view_codec)};
     enum refusal refusal = check_operator(&all, put);
     if (refusal != REFUSAL_NONE) {
         return refusal;
@@ -219,11 +222,11 @@ static bool must_keep_admin(struct txn *txn)
 
 static size_t count_admins(struct txn *txn)
 {
-    const struct codec_list all = rows_all(txn, TABLE_OPERATOR, &operator_view_codec);
-    const struct operator_view *users = all.items;
+    const union list_of_operator_view all = {
+        .any = rows_all(txn, TABLE_OPERATOR, &operator_view_codec)};
     size_t count = 0;
     for (size_t i = 0; i < all.count; i++) {
-        count += users[i].role == ROLE_ADMIN;
+        count += all.items[i].role == ROLE_ADMIN;
     }
     return count;
 }

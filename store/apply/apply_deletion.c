@@ -132,9 +132,8 @@ static uint64_t remove_records(struct removal *removal, const struct records_del
             inventory_redate(&removal->inventory, lot_of(sequence), removal->now_ms);
         }
     }
-    const struct compressed_block *blocks = command->blocks.items;
     for (size_t i = 0; i < command->blocks.count; i++) {
-        record_store_shrink(txn, blocks[i].frame);
+        record_store_shrink(txn, command->blocks.items[i].frame);
     }
     return pending_count;
 }
@@ -181,12 +180,12 @@ static void account(struct apply *apply, const struct records_delete *command,
 /* Before the records go: a line for each class among them. */
 static void account_undone(struct apply *apply, const struct records_delete *command)
 {
-    const struct deleted_record *records = command->records.items;
     struct deletion_line lines[RETENTION_CLASS_COUNT] = {0};
     struct deletion_view view;
     struct record_row row;
-    for (size_t i = 0;
-         i < command->records.count && record_row_get(apply->txn, records[i].sequence, &row); i++) {
+    for (size_t i = 0; i < command->records.count &&
+                       record_row_get(apply->txn, command->records.items[i].sequence, &row);
+         i++) {
         struct deletion_line *line = &lines[record_retention_class(&row)];
         if (line->record_count++ == 0 || row.observed_at_ms < line->oldest_ms) {
             line->oldest_ms = row.observed_at_ms;
@@ -274,14 +273,13 @@ enum refusal precondition_records_undo(struct apply *apply, const struct records
 
 static void note_undone(struct txn *txn, const struct records_delete *command)
 {
-    const struct deleted_record *records = command->records.items;
     struct cluster_view cluster;
     if (!cluster_row_get(txn, &cluster) || cluster.level < UNDONE_LEVEL) {
         return;
     }
     for (size_t i = 0; i < command->records.count; i++) {
         struct record_row row;
-        if (record_row_get(txn, records[i].sequence, &row)) {
+        if (record_row_get(txn, command->records.items[i].sequence, &row)) {
             undone_row_add(txn, &row);
         }
     }

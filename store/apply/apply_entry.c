@@ -29,7 +29,7 @@ static struct appliance_entry *insert(struct txn *txn, struct entries_view *view
         all[is_before ? i : i + 1] = before[i];
         at += is_before;
     }
-    view->entries = (struct codec_list){.items = all, .count = view->entries.count + 1};
+    view->entries = (union list_of_appliance_entry){.items = all, .count = view->entries.count + 1};
     return &all[at];
 }
 
@@ -107,8 +107,7 @@ enum refusal apply_entry_remove(struct apply *apply, const struct entry_remove *
         return REFUSAL_APPLIANCE_CHANGED;
     }
     leftovers_keep_seen(apply, entry);
-    const struct appliance_entry *last =
-        (struct appliance_entry *)view.entries.items + --view.entries.count;
+    const struct appliance_entry *last = view.entries.items + --view.entries.count;
     memmove(entry, entry + 1, (size_t)(last - entry) * sizeof *entry);
     view.generation++;
     if (view.entries.count == 0) {
@@ -236,7 +235,7 @@ static void prove(struct txn *txn, struct entries_view *view, const struct appli
     }
     releases[count++] = entry->look.release;
     struct entries_view after = *view;
-    after.proven = (struct codec_list){.items = releases, .count = count};
+    after.proven = (union codec_texts){.items = releases, .count = count};
     entry_row_put(txn, &after);
 }
 

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "base/units.h"
 #include "precondition.h"
 #include "rows/alert_row.h"
 #include "rows/deletion_row.h"
@@ -57,13 +58,14 @@ static void note_selection(struct txn *txn, const struct export_advance *advance
         spans[count++] = (struct screened_span){.from = advance->from, .to = UINT64_MAX};
     }
     size_t forgotten = count > SCREENED_SPANS_MAX ? 1 : 0;
-    row.screened = (struct codec_list){.items = spans + forgotten, .count = count - forgotten};
+    row.screened =
+        (union list_of_screened_span){.items = spans + forgotten, .count = count - forgotten};
     row.not_selected += not_selected;
     export_row_put(txn, &row);
 }
 
 /* Returns how many of the records are still there. */
-static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *rejects)
+static uint64_t put_dead_letters(struct apply *apply, const union list_of_export_reject *rejects)
 {
     const struct export_reject *reject = rejects->items;
     struct inventory_reader inventory = {.txn = apply->txn};
@@ -85,7 +87,7 @@ static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *r
 }
 
 /* Returns how many of the records are still there. */
-static uint64_t flag_discarded(struct txn *txn, const struct codec_list *rejects)
+static uint64_t flag_discarded(struct txn *txn, const union list_of_export_reject *rejects)
 {
     const struct export_reject *reject = rejects->items;
     struct inventory_reader inventory = {.txn = txn};
@@ -190,8 +192,7 @@ enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pa
 enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *calls)
 {
     struct calls_row row;
-    struct calls_minute now = {.minute = apply->stamp->at_ms / CALLS_MINUTE_MS,
-                               .count = calls->count};
+    struct calls_minute now = {.minute = apply->stamp->at_ms / MINUTE_MS, .count = calls->count};
     if (calls->count == 0) {
         return REFUSAL_FIELD;
     }
@@ -212,7 +213,7 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
         }
     }
     kept[count++] = now;
-    row.counts = (struct codec_list){.items = kept, .count = count};
+    row.counts = (union list_of_calls_minute){.items = kept, .count = count};
     row.limit = calls->limit != 0 ? calls->limit : row.limit;
     calls_row_put(apply->txn, &row);
     return REFUSAL_NONE;

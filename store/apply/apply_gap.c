@@ -12,8 +12,8 @@
 #include "rows/gap_row.h"
 #include "rows/log_end.h"
 #include "rows/rows.h"
-#include "store/gap_commands.h"
 #include "store/refusal.h"
+#include "store/schema/gaps.h"
 
 /* Logs have whole seconds, so a file that ends at 10:00:00 is continued by one that begins at 10:00:01. */
 #define JOINT_MS 1000U
@@ -64,7 +64,8 @@ static struct ledger ledger_get(struct apply *apply)
 static void ledger_put(struct apply *apply, const struct ledger *ledger)
 {
     gap_row_put(apply->txn, &(struct gap_row){{ledger->gaps, ledger->gap_count}, ledger->last_id});
-    cover_row_put(apply->txn, (struct codec_list){ledger->covers, ledger->cover_count});
+    cover_row_put(apply->txn,
+                  (union list_of_log_cover){.items = ledger->covers, .count = ledger->cover_count});
 }
 
 static void remove_gap(struct ledger *ledger, size_t index)
@@ -91,9 +92,9 @@ static bool has_mids(const struct log_span *span)
     return span->mids.first != 0;
 }
 
-static struct codec_list covers_of(const struct ledger *ledger)
+static union list_of_log_cover covers_of(const struct ledger *ledger)
 {
-    return (struct codec_list){ledger->covers, ledger->cover_count};
+    return (union list_of_log_cover){.items = ledger->covers, .count = ledger->cover_count};
 }
 
 /* ---- The runs that have reported a gap ---- */
@@ -481,7 +482,6 @@ static void add_mids(struct ledger *ledger, const struct gaps_note *note,
 enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
 {
     const struct log_span *gaps = note->gaps.items;
-    const struct log_span *covers = note->covers.items;
     struct ledger ledger = ledger_get(apply);
     for (size_t i = 0; i < note->gaps.count; i++) {
         add_gap(&ledger, note, &gaps[i]);
@@ -491,7 +491,7 @@ enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
         }
     }
     for (size_t i = 0; i < note->covers.count; i++) {
-        struct log_span span = covers[i];
+        struct log_span span = note->covers.items[i];
         if (note->reader.source.size == 0 && !has_lost(&ledger, &note->reader)) {
             join_files(&ledger, &note->reader, &span);
         }
@@ -499,7 +499,7 @@ enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
         move_end(apply->txn, &ledger, note, &span);
     }
     for (size_t i = 0; i < note->mids.count; i++) {
-        add_mids(&ledger, note, (const struct log_span *)note->mids.items + i);
+        add_mids(&ledger, note, note->mids.items + i);
     }
     for (size_t i = 0; i < ledger.gap_count; i++) {
         fill(&ledger, &ledger.gaps[i]);

@@ -42,7 +42,7 @@ enum refusal apply_records_refuse(struct apply *apply, const struct records_refu
 }
 
 /* The period that lacked a newly stored record, or NULL. A run fills its own only with a record that it was refused. */
-static struct refused_period *find_filled(struct txn *txn, struct codec_list periods,
+static struct refused_period *find_filled(struct txn *txn, union list_of_refused_period periods,
                                           const struct records_put *put,
                                           const struct record_put *stored)
 {
@@ -58,7 +58,7 @@ static struct refused_period *find_filled(struct txn *txn, struct codec_list per
 static void fill_refused(struct txn *txn, const struct records_put *put, bool is_web,
                          const struct record_put *const *records, size_t count)
 {
-    const struct codec_list periods = refused_row_get(txn, is_web);
+    const union list_of_refused_period periods = refused_row_get(txn, is_web);
     bool has_changed = false;
     for (size_t i = 0; i < count && periods.count > 0; i++) {
         struct refused_period *period = find_filled(txn, periods, put, records[i]);

@@ -18,7 +18,8 @@
 #include "store/command.h"
 #include "store/seal.h"
 
-bool key_holder_find(const struct codec_list *holders, uint64_t node_id, struct key_holder *out)
+bool key_holder_find(const union list_of_key_holder *holders, uint64_t node_id,
+                     struct key_holder *out)
 {
     const struct key_holder *holder = holders->items;
     for (size_t i = 0; i < holders->count; i++) {
@@ -31,9 +32,9 @@ bool key_holder_find(const struct codec_list *holders, uint64_t node_id, struct 
 }
 
 /* The members that are to hold the key: all that were not removed. */
-static struct codec_list present_members(struct apply *apply)
+static union list_of_member present_members(struct apply *apply)
 {
-    struct codec_list list = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member list = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     struct member *member = list.items;
     size_t count = 0;
     for (size_t i = 0; i < list.count; i++) {
@@ -45,13 +46,13 @@ static struct codec_list present_members(struct apply *apply)
     return list;
 }
 
-static bool is_given_to(const struct codec_list *members, const struct codec_list *holders)
+static bool is_given_to(const union list_of_member *members,
+                        const union list_of_key_holder *holders)
 {
-    const struct member *member = members->items;
     const struct key_holder *given = holders->items;
     struct key_holder holder;
     for (size_t i = 0; i < members->count; i++) {
-        if (!key_holder_find(holders, member[i].node_id, &holder)) {
+        if (!key_holder_find(holders, members->items[i].node_id, &holder)) {
             return false;
         }
     }
@@ -74,7 +75,7 @@ enum refusal precondition_key_rotate(struct apply *apply, const struct key_rotat
     if (rotate->check.size != STORE_HASH_SIZE) {
         return REFUSAL_FIELD;
     }
-    struct codec_list members = present_members(apply);
+    union list_of_member members = present_members(apply);
     if (rotate->epoch != cluster.key_epoch + 1 || !is_given_to(&members, &rotate->holders)) {
         return REFUSAL_KEY_CHANGED;
     }
@@ -144,7 +145,7 @@ enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
         all[i] = given[i];
     }
     all[count] = (struct key_holder){.node_id = give->node_id, .wrapped = give->wrapped};
-    rotation.holders = (struct codec_list){.items = all, .count = count + 1};
+    rotation.holders = (union list_of_key_holder){.items = all, .count = count + 1};
     key_rotation_row_put(apply->txn, &rotation);
     return REFUSAL_NONE;
 }
@@ -169,7 +170,7 @@ enum refusal apply_key_hold(struct apply *apply, const struct key_hold *hold)
 
 static bool is_held_by_all(struct apply *apply, const struct key_rotation_view *rotation)
 {
-    struct codec_list members = present_members(apply);
+    union list_of_member members = present_members(apply);
     const struct member *member = members.items;
     struct key_holder holder;
     for (size_t i = 0; i < members.count; i++) {
@@ -180,11 +181,10 @@ static bool is_held_by_all(struct apply *apply, const struct key_rotation_view *
     return members.count > 0;
 }
 
-static bool are_sealed_by(const struct codec_list *values, uint64_t epoch)
+static bool are_sealed_by(const union list_of_resealed *values, uint64_t epoch)
 {
-    const struct resealed *value = values->items;
     for (size_t i = 0; i < values->count; i++) {
-        if (seal_key_epoch(value[i].sealed) != epoch) {
+        if (seal_key_epoch(values->items[i].sealed) != epoch) {
             return false;
         }
     }
@@ -259,7 +259,8 @@ void key_was_exposed(struct apply *apply, const struct member *member)
     tenant_expose(apply, member->name);
     cluster.key_due = member->name;
     cluster_row_put(apply->txn, &cluster);
-    struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec);
+    union list_of_credential_view all = {
+        .any = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_view_codec)};
     struct credential_view *credentials = all.items;
     for (size_t i = 0; i < all.count; i++) {
         credentials[i].exposed_to = member->name;

@@ -61,8 +61,8 @@ static void count_reporter(struct txn *txn, struct mailbox_view *row, struct ale
     for (size_t i = 0; i < reporter.size; i++) {
         text[sizeof storage + i] = byte_lower(((const char *)reporter.data)[i]);
     }
-    const struct alert_finding person = {.first_ms = UINT64_MAX,
-                                         .people = {&reporter, reporter.size > 0}};
+    const struct alert_finding person = {
+        .first_ms = UINT64_MAX, .people = {.items = &reporter, .count = reporter.size > 0}};
     if (EVP_Digest(text, sizeof storage + reporter.size, digest, NULL, EVP_sha256(), NULL) != 1 ||
         !alert_finding_add(&alert->finding, &person, txn->arena)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "count a reporter"));
@@ -73,7 +73,7 @@ static void count_reporter(struct txn *txn, struct mailbox_view *row, struct ale
 
 static void count_unconfirmed(struct txn *txn, struct alert_view *alert, struct slice reporter)
 {
-    struct codec_list *named = &alert->unconfirmed_by;
+    union codec_texts *named = &alert->unconfirmed_by;
     alert->unconfirmed++;
     if (reporter.size == 0 || named->count == STORE_ALERT_UNCONFIRMED_MAX ||
         slices_have_caseless(named->items, named->count, reporter)) {
@@ -85,7 +85,7 @@ static void count_unconfirmed(struct txn *txn, struct alert_view *alert, struct 
         return;
     }
     for (size_t i = 0; i < named->count; i++) {
-        all[i] = ((const struct slice *)named->items)[i];
+        all[i] = named->items[i];
     }
     all[named->count++] = reporter;
     named->items = all;
@@ -113,7 +113,7 @@ static void keep_comment(struct txn *txn, struct alert_view *alert, const struct
         all[i] = kept[i];
     }
     all[count] = (struct alert_comment){take->comment_by, take->comment};
-    alert->comments = (struct codec_list){all, count + 1};
+    alert->comments = (union list_of_alert_comment){.items = all, .count = count + 1};
 }
 
 /* The figures never fall, because retention may have deleted some of the records. */
@@ -148,11 +148,11 @@ static void put_alert(struct apply *apply, struct alert_view *alert,
     alert_counters_put(apply->txn, counters);
 }
 
-static void displace(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
-                     uint64_t number)
+static void displace(struct txn *txn, union list_of_alert_view *all,
+                     struct alert_counters *counters, uint64_t number)
 {
     for (size_t at = 0; at < all->count; at++) {
-        const struct alert_view *alert = (const struct alert_view *)all->items + at;
+        const struct alert_view *alert = all->items + at;
         if (alert->number == number && alert->finding.kind == ALERT_REPORTED) {
             alert_rows_remove(txn, all, counters, at);
             return;
@@ -168,7 +168,7 @@ static void enter_report(struct apply *apply, struct mailbox_view *row, struct a
     struct alert_counters counters;
     alert_counters_get(txn, &counters);
     if (take->alert == 0) {
-        struct codec_list all = alert_rows_all(txn);
+        union list_of_alert_view all = alert_rows_all(txn);
         if (all.items == NULL) {
             return;
         }
@@ -277,14 +277,14 @@ enum refusal apply_alert_accept(struct apply *apply, const struct alert_accept *
     }
     mailbox_row_get(txn, &row);
     for (size_t i = 0; i < alert.unconfirmed_by.count; i++) {
-        count_reporter(txn, &row, &alert, ((const struct slice *)alert.unconfirmed_by.items)[i]);
+        count_reporter(txn, &row, &alert, alert.unconfirmed_by.items[i]);
     }
     if (alert.reporters == 0) {
         count_reporter(txn, &row, &alert, (struct slice){0});
     }
     mailbox_row_put(txn, &row);
     alert.unconfirmed = 0;
-    alert.unconfirmed_by = (struct codec_list){0};
+    alert.unconfirmed_by = (union codec_texts){0};
     alert_counters_get(txn, &counters);
     put_alert(apply, &alert, &counters);
     return REFUSAL_NONE;

@@ -89,7 +89,7 @@ static enum refusal check_token(const struct apply *apply, const struct join_tok
     return REFUSAL_NONE;
 }
 
-static enum refusal check_unique(const struct codec_list *members, const struct member *joiner)
+static enum refusal check_unique(const union list_of_member *members, const struct member *joiner)
 {
     const struct member *member = members->items;
     size_t present = 0;
@@ -123,7 +123,7 @@ static enum refusal check_appliance(struct apply *apply, const struct member_adm
     return entries_check_join(apply, admit);
 }
 
-static void forget_first_removed(struct apply *apply, const struct codec_list *members)
+static void forget_first_removed(struct apply *apply, const union list_of_member *members)
 {
     const struct member *member = members->items;
     const struct member *first = NULL;
@@ -164,7 +164,7 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     refusal = check_unique(&members, &admit->member);
     refusal = refusal != REFUSAL_NONE ? refusal : check_appliance(apply, admit);
     if (refusal != REFUSAL_NONE) {
@@ -205,7 +205,7 @@ enum refusal apply_join_refuse(struct apply *apply, const struct join_refuse *re
 
 static size_t count_present(struct apply *apply)
 {
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     const struct member *member = members.items;
     size_t present = 0;
     for (size_t i = 0; i < members.count; i++) {
@@ -318,7 +318,7 @@ enum refusal apply_member_remove(struct apply *apply, const struct member_remove
 /* Is there a member besides this one whose data nothing is said against? */
 static bool has_good_replica(struct apply *apply, uint64_t node_id)
 {
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     const struct member *member = members.items;
     for (size_t i = 0; i < members.count; i++) {
         if (member[i].node_id != node_id && member[i].standing == STANDING_MEMBER &&

@@ -6,6 +6,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "base/array.h"
 #include "precondition.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
@@ -32,17 +33,16 @@ static bool record_is_sound(const struct record_put *put)
 
 /* Records that the store does not have yet. One that stands in the command twice counts twice:
  * close to the limit, that is refused rather than looked into. */
-static uint64_t count_new(struct apply *apply, const struct codec_list *records)
+static uint64_t count_new(struct apply *apply, const union list_of_record_put *records)
 {
-    const struct record_put *put = records->items;
     uint64_t count = 0;
     for (size_t i = 0; i < records->count; i++) {
-        count += !record_is_known(apply->txn, &put[i]);
+        count += !record_is_known(apply->txn, &records->items[i]);
     }
     return count;
 }
 
-static bool fits_outbox(struct apply *apply, const struct codec_list *records)
+static bool fits_outbox(struct apply *apply, const union list_of_record_put *records)
 {
     uint64_t room = outbox_space(apply);
     return records->count <= room || count_new(apply, records) <= room;
@@ -152,7 +152,7 @@ static uint64_t last_to_trim(struct txn *txn, uint64_t sequence)
     const uint64_t bounds[] = {txn->head->export.last_sequence,
                                txn->head->export.trimmed + STORE_TRIM_MAX, archive_row_limit(txn)};
     uint64_t last = sequence == 0 ? 0 : sequence - 1;
-    for (size_t i = 0; i < sizeof bounds / sizeof bounds[0]; i++) {
+    for (size_t i = 0; i < COUNT(bounds); i++) {
         last = bounds[i] < last ? bounds[i] : last;
     }
     return last;
@@ -249,7 +249,6 @@ static void replace_keys(struct txn *txn, const struct record_rekey *rekey, uint
 
 enum refusal apply_index_rekey(struct apply *apply, const struct index_rekey *rekey)
 {
-    const struct record_rekey *records = rekey->records.items;
     struct search_state state;
     if (rekey->level > RECORD_KEY_LEVEL_MAX ||
         (rekey->level != 0 && rekey->level <= STORE_LEVEL_REKEY)) {
@@ -264,7 +263,7 @@ enum refusal apply_index_rekey(struct apply *apply, const struct index_rekey *re
         return REFUSAL_FIELD;
     }
     for (size_t i = 0; i < rekey->records.count; i++) {
-        replace_keys(apply->txn, &records[i], level);
+        replace_keys(apply->txn, &rekey->records.items[i], level);
     }
     record_store_settle(apply->txn); /* The index looks records up by their identities. */
     apply->value = search_index_rebuild(apply->txn, &state, rekey->through, rekey->steps);

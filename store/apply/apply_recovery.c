@@ -22,7 +22,7 @@ static uint64_t now_ms(const struct apply *apply)
 
 static void remove_others(struct apply *apply, uint64_t node_id)
 {
-    struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
+    union list_of_member members = {.any = rows_all(apply->txn, TABLE_MEMBER, &member_codec)};
     struct member *member = members.items;
     for (size_t i = 0; i < members.count; i++) {
         if (member[i].node_id != node_id && member[i].standing != STANDING_REMOVED) {
@@ -36,7 +36,8 @@ static void remove_others(struct apply *apply, uint64_t node_id)
 
 static void revoke_tokens(struct apply *apply)
 {
-    struct codec_list tokens = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
+    union list_of_join_token_view tokens = {
+        .any = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec)};
     struct join_token_view *token = tokens.items;
     for (size_t i = 0; i < tokens.count; i++) {
         if (token[i].used_at_ms == 0 && token[i].revoked_at_ms == 0) {

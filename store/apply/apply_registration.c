@@ -212,7 +212,7 @@ static enum refusal check_begin(struct apply *apply, const struct registration_v
     if (joining(apply)) {
         return REFUSAL_STANDING_JOINING;
     }
-    if (!slice_equal(begin->mode, slice_of("machine"))) {
+    if (!slice_equal(begin->mode, slice_of(STORED_MODE_MACHINE))) {
         return REFUSAL_NOT_MACHINE_MODE;
     }
     if (registration->state == REGISTRATION_DISABLED) {
@@ -321,7 +321,7 @@ enum refusal apply_registration_record(struct apply *apply,
     }
     registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_REGISTERED);
-    registration.mode = slice_of("machine");
+    registration.mode = slice_of(STORED_MODE_MACHINE);
     registration.node_id = record->node_id;
     registration.serial = record->serial;
     registration.epoch = record->epoch;

@@ -9,7 +9,7 @@
 #include "store/command.h"
 
 /* The index of the token of that name; the count if there is none. */
-static size_t find_token(struct codec_list tokens, struct slice name)
+static size_t find_token(union list_of_api_token_view tokens, struct slice name)
 {
     const struct api_token_view *all = tokens.items;
     size_t at = 0;
@@ -46,7 +46,7 @@ bool token_is_orphaned(struct txn *txn, struct slice creator)
 
 enum refusal apply_api_token_create(struct apply *apply, const struct api_token_create *create)
 {
-    const struct codec_list tokens = api_tokens_get(apply->txn);
+    const union list_of_api_token_view tokens = api_tokens_get(apply->txn);
     if (create->name.size == 0 || !is_token_role(create->role) ||
         create->hash.size != STORE_HASH_SIZE || tokens.count == STORE_API_TOKENS_MAX ||
         find_token(tokens, create->name) < tokens.count) {
@@ -55,7 +55,7 @@ enum refusal apply_api_token_create(struct apply *apply, const struct api_token_
     if (token_is_orphaned(apply->txn, apply->stamp->actor)) {
         return REFUSAL_OPERATOR_UNKNOWN;
     }
-    struct api_token_view *all = grow(apply->txn, tokens, sizeof *all);
+    struct api_token_view *all = grow(apply->txn, tokens.any, sizeof *all);
     if (all != NULL) {
         all[tokens.count] = (struct api_token_view){.name = create->name,
                                                     .role = create->role,
@@ -63,7 +63,8 @@ enum refusal apply_api_token_create(struct apply *apply, const struct api_token_
                                                     .created_at_ms = apply->stamp->at_ms,
                                                     .created_by = apply->stamp->actor,
                                                     .expires_at_ms = create->expires_at_ms};
-        api_tokens_put(apply->txn, (struct codec_list){all, tokens.count + 1});
+        api_tokens_put(apply->txn,
+                       (union list_of_api_token_view){.items = all, .count = tokens.count + 1});
     }
     return REFUSAL_NONE;
 }
@@ -74,19 +75,20 @@ static void remember_revoked(struct txn *txn, const struct api_token_view *token
     if (!cluster_row_get(txn, &cluster) || cluster.level < STORE_WEB_REVIEW_LEVEL) {
         return;
     }
-    const struct codec_list revoked = revoked_tokens_get(txn);
+    const union list_of_api_token_view revoked = revoked_tokens_get(txn);
     const size_t forgotten = revoked.count == STORE_API_TOKENS_MAX ? 1 : 0;
-    struct api_token_view *all = grow(txn, revoked, sizeof *all);
+    struct api_token_view *all = grow(txn, revoked.any, sizeof *all);
     if (all != NULL) {
         all[revoked.count] = *token;
         revoked_tokens_put(txn,
-                           (struct codec_list){all + forgotten, revoked.count + 1 - forgotten});
+                           (union list_of_api_token_view){.items = all + forgotten,
+                                                          .count = revoked.count + 1 - forgotten});
     }
 }
 
 enum refusal apply_api_token_revoke(struct apply *apply, const struct api_token_revoke *revoke)
 {
-    struct codec_list tokens = api_tokens_get(apply->txn);
+    union list_of_api_token_view tokens = api_tokens_get(apply->txn);
     struct api_token_view *all = tokens.items;
     const size_t at = find_token(tokens, revoke->name);
     if (at == tokens.count) {
@@ -101,7 +103,7 @@ enum refusal apply_api_token_revoke(struct apply *apply, const struct api_token_
 
 void tokens_revoke_orphaned(struct apply *apply)
 {
-    const struct codec_list api_tokens = api_tokens_get(apply->txn);
+    const union list_of_api_token_view api_tokens = api_tokens_get(apply->txn);
     struct api_token_view *api = api_tokens.items;
     size_t kept = 0;
     for (size_t i = 0; i < api_tokens.count; i++) {
@@ -112,10 +114,10 @@ void tokens_revoke_orphaned(struct apply *apply)
         }
     }
     if (kept < api_tokens.count) {
-        api_tokens_put(apply->txn, (struct codec_list){api, kept});
+        api_tokens_put(apply->txn, (union list_of_api_token_view){.items = api, .count = kept});
     }
-    const struct codec_list join_tokens =
-        rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec);
+    const union list_of_join_token_view join_tokens = {
+        .any = rows_all(apply->txn, TABLE_JOIN_TOKEN, &join_token_view_codec)};
     const struct join_token_view *join = join_tokens.items;
     for (size_t i = 0; i < join_tokens.count; i++) {
         if (token_is_orphaned(apply->txn, join[i].created_by)) {
@@ -127,12 +129,12 @@ void tokens_revoke_orphaned(struct apply *apply)
 
 enum refusal apply_api_token_use(struct apply *apply, const struct api_token_use *use)
 {
-    const struct codec_list tokens = api_tokens_get(apply->txn);
+    const union list_of_api_token_view tokens = api_tokens_get(apply->txn);
     const size_t at = find_token(tokens, use->name);
     if (at == tokens.count) {
         return REFUSAL_FIELD;
     }
-    ((struct api_token_view *)tokens.items)[at].used_at_ms = apply->stamp->at_ms;
+    tokens.items[at].used_at_ms = apply->stamp->at_ms;
     api_tokens_put(apply->txn, tokens);
     return REFUSAL_NONE;
 }
@@ -171,8 +173,8 @@ static bool is_member(struct txn *txn, uint64_t node_id)
 /* The notes of nodes that are no longer members are dropped. */
 enum refusal apply_web_note(struct apply *apply, const struct web_note *note)
 {
-    const struct codec_list notes = web_notes_get(apply->txn);
-    struct web_note_view *all = grow(apply->txn, notes, sizeof *all);
+    const union list_of_web_note_view notes = web_notes_get(apply->txn);
+    struct web_note_view *all = grow(apply->txn, notes.any, sizeof *all);
     size_t count = 0;
     if (all == NULL) {
         return REFUSAL_NONE;
@@ -186,6 +188,6 @@ enum refusal apply_web_note(struct apply *apply, const struct web_note *note)
         all[count++] = (struct web_note_view){note->node_id, note->page_not_after_ms,
                                               note->relay_not_after_ms, apply->stamp->at_ms};
     }
-    web_notes_put(apply->txn, (struct codec_list){all, count});
+    web_notes_put(apply->txn, (union list_of_web_note_view){.items = all, .count = count});
     return REFUSAL_NONE;
 }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "rows/archive_row.h"
 #include "rows/command_fields.h"
@@ -97,7 +98,7 @@ static void print_operator_role(struct txn *txn, const struct command *command,
                                         [ROLE_ADMIN] = " to admin",
                                         [ROLE_HELPDESK] = " to helpdesk"};
     const struct operator_role *change = &command->body.operator_role;
-    const char *note = change->role < sizeof notes / sizeof notes[0] ? notes[change->role] : NULL;
+    const char *note = change->role < COUNT(notes) ? notes[change->role] : NULL;
     (void)txn;
     print_text(out, change->name, note != NULL ? note : "");
 }
@@ -183,7 +184,6 @@ static void print_alerts_close(struct txn *txn, const struct command *command,
                                char out[AUDIT_TARGET_SIZE])
 {
     const struct alerts_close *close = &command->body.alerts_close;
-    const struct closed_alert *all = close->alerts.items;
     const size_t count = close->alerts.count;
     const char *as = close->verdict != ALERT_VERDICT_NONE ? " as " : "";
     char numbers[AUDIT_TARGET_SIZE - sizeof "128 alerts () as phishing"] = "";
@@ -193,7 +193,8 @@ static void print_alerts_close(struct txn *txn, const struct command *command,
     for (; listed < count && size + sizeof ", 18446744073709551615, ..." < sizeof numbers;
          listed++) {
         size += (size_t)snprintf(numbers + size, sizeof numbers - size, "%s%llu",
-                                 listed > 0 ? ", " : "", (unsigned long long)all[listed].number);
+                                 listed > 0 ? ", " : "",
+                                 (unsigned long long)close->alerts.items[listed].number);
     }
     if (count == 1) {
         (void)snprintf(out, AUDIT_TARGET_SIZE, "alert %s%s%s", numbers, as,

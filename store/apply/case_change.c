@@ -24,12 +24,12 @@ static void *grow(struct apply *apply, const struct codec_list *list, size_t mor
 }
 
 size_t case_add_observables(struct apply *apply, struct case_view *row,
-                            const struct codec_list *observables, struct slice by)
+                            const union list_of_observable *observables, struct slice by)
 {
     const struct observable *wanted = observables->items;
     size_t before = row->observables.count;
     struct case_observable *items =
-        grow(apply, &row->observables, observables->count, sizeof *items);
+        grow(apply, &row->observables.any, observables->count, sizeof *items);
     if (items == NULL) {
         return 0;
     }
@@ -44,24 +44,24 @@ size_t case_add_observables(struct apply *apply, struct case_view *row,
 }
 
 size_t case_drop_observables(struct apply *apply, struct case_view *row,
-                             const struct codec_list *observables)
+                             const union list_of_observable *observables)
 {
     size_t before = row->observables.count;
-    struct case_observable *items = grow(apply, &row->observables, 0, sizeof *items);
+    struct case_observable *items = grow(apply, &row->observables.any, 0, sizeof *items);
     size_t kept = 0;
     for (size_t i = 0; items != NULL && i < before; i++) {
         if (observable_find(observables, &items[i].observable) == observables->count) {
             items[kept++] = items[i];
         }
     }
-    row->observables = (struct codec_list){.items = items, .count = kept};
+    row->observables = (union list_of_case_observable){.items = items, .count = kept};
     return before - kept;
 }
 
 void case_add_note(struct apply *apply, struct case_view *row, struct case_text text,
                    struct slice by)
 {
-    struct case_note_view *items = grow(apply, &row->notes, 1, sizeof *items);
+    struct case_note_view *items = grow(apply, &row->notes.any, 1, sizeof *items);
     if (items != NULL) {
         items[row->notes.count++] = (struct case_note_view){
             .id = ++row->notes_given, .by = by, .at_ms = apply->stamp->at_ms, .text = text};
@@ -92,7 +92,7 @@ void case_tell(struct apply *apply, struct case_view *row, enum case_deed deed, 
     if (kept > 0) {
         memcpy(items + 1, row->activity.items, kept * sizeof *items);
     }
-    row->activity = (struct codec_list){.items = items, .count = kept + 1};
+    row->activity = (union list_of_case_activity){.items = items, .count = kept + 1};
 }
 
 static size_t size_of(const struct case_view *row)
@@ -117,11 +117,10 @@ bool case_fits(const struct apply *apply, const struct case_view *row)
             row->notes.count <= STORE_CASE_NOTES_MAX && size_of(row) <= STORE_CASE_SIZE_MAX);
 }
 
-static bool has_value(const struct codec_list *observables, struct slice value)
+static bool has_value(const union list_of_case_observable *observables, struct slice value)
 {
-    const struct case_observable *items = observables->items;
     size_t i = 0;
-    while (i < observables->count && !slice_equal(items[i].observable.value, value)) {
+    while (i < observables->count && !slice_equal(observables->items[i].observable.value, value)) {
         i++;
     }
     return i < observables->count;

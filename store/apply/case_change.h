@@ -11,11 +11,11 @@
 
 /* Append those that are not there yet, each once, and say how many that were. */
 size_t case_add_observables(struct apply *apply, struct case_view *row,
-                            const struct codec_list *observables, struct slice by);
+                            const union list_of_observable *observables, struct slice by);
 
 /* Drop those of the case that are in the list, and say how many that were. */
 size_t case_drop_observables(struct apply *apply, struct case_view *row,
-                             const struct codec_list *observables);
+                             const union list_of_observable *observables);
 
 void case_add_note(struct apply *apply, struct case_view *row, struct case_text text,
                    struct slice by);

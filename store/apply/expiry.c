@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "base/number.h"
+#include "base/units.h"
 #include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
@@ -19,11 +20,11 @@
 #define READS_MAX 16384U
 
 /* Records with one serial and id are of one message if their times are this close. */
-#define CLOSE_MS RETENTION_DAY_MS
+#define CLOSE_MS DAY_MS
 
 /* Or if the one that was stored later began earlier, by at most this: the leader gives each part the earliest
  * time that it knows, whereas an id that is used again comes with a later time. */
-#define EARLIER_MS_MAX (90 * RETENTION_DAY_MS)
+#define EARLIER_MS_MAX (90 * DAY_MS)
 
 struct expiry {
     struct txn *txn;
@@ -221,7 +222,7 @@ static void examine(struct expiry *expiry, const struct records_expire *expire)
 {
     if (expire->count > 0) {
         expiry->due_before_ms = expiry->now_ms + RECORD_AHEAD_MS_MAX + 1;
-        expiry->again_ms = expiry->due_before_ms + RETENTION_HOUR_MS;
+        expiry->again_ms = expiry->due_before_ms + HOUR_MS;
         examine_class(expiry, (enum retention_class)expire->retention_class);
         return;
     }

@@ -6,15 +6,16 @@
 #include "exposure.h"
 
 #include "base/text.h"
+#include "base/units.h"
 #include "rows/archive_row.h"
 #include "rows/rows.h"
 #include "store/widening.h"
 
 /* A younger widening keeps its place, so that a flood of changes cannot displace it before its notice is sent. */
-#define KEEP_MS UINT64_C(3600000)
+#define KEEP_MS HOUR_MS
 
 struct widenings_row {
-    struct codec_list items;
+    union list_of_widening items;
 };
 
 static const struct codec_field row_fields[] = {
@@ -23,17 +24,17 @@ static const struct codec_field row_fields[] = {
 };
 static const struct codec row_codec = CODEC(struct widenings_row, "widenings", row_fields);
 
-struct codec_list exposure_widenings(struct txn *txn)
+union list_of_widening exposure_widenings(struct txn *txn)
 {
     struct widenings_row row;
     return row_get(txn, TABLE_META, slice_of(row_codec.name), &row_codec, &row)
                ? row.items
-               : (struct codec_list){0};
+               : (union list_of_widening){0};
 }
 
 static void add(struct apply *apply, struct widening widening)
 {
-    const struct codec_list stored = exposure_widenings(apply->txn);
+    const union list_of_widening stored = exposure_widenings(apply->txn);
     const struct widening *old = stored.items;
     struct widening all[STORE_WIDENINGS_MAX];
     widening.number = stored.count > 0 ? old[stored.count - 1].number + 1 : 1;
@@ -49,7 +50,7 @@ static void add(struct apply *apply, struct widening widening)
     }
     all[count++] = widening;
     row_put(apply->txn, TABLE_META, slice_of(row_codec.name), &row_codec,
-            &(struct widenings_row){{all, count}});
+            &(struct widenings_row){{.items = all, .count = count}});
 }
 
 bool exposure_get(struct txn *txn, struct exposure *out)

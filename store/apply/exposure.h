@@ -25,7 +25,6 @@ bool exposure_get(struct txn *txn, struct exposure *out);
 /* Store each way in which the present exposure exceeds `before`. */
 void exposure_compare(struct apply *apply, const struct exposure *before);
 
-/* Of struct widening. */
-struct codec_list exposure_widenings(struct txn *txn);
+union list_of_widening exposure_widenings(struct txn *txn);
 
 #endif

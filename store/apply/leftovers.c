@@ -101,17 +101,17 @@ void leftovers_keep_seen(struct apply *apply, const struct appliance_entry *entr
     }
 }
 
-void leftovers_adopt(struct apply *apply, struct codec_list brought)
+void leftovers_adopt(struct apply *apply, union list_of_registration_leftover brought)
 {
     struct registration_view registration;
     if (brought.count == 0 || !registration_knows_appliances(apply->txn)) {
         return;
     }
-    const struct codec_list unknown = leftover_select_unknown(apply->txn, brought);
-    const struct registration_leftover *all = unknown.items;
+    const union list_of_registration_leftover unknown =
+        leftover_select_unknown(apply->txn, brought);
     registration_row_get(apply->txn, &registration);
     for (size_t i = 0; i < unknown.count; i++) {
-        take(apply->txn, &registration, &all[i]);
+        take(apply->txn, &registration, &unknown.items[i]);
     }
     registration_row_put(apply->txn, &registration);
 }
@@ -130,7 +130,7 @@ enum refusal apply_registration_confirm(struct apply *apply,
             keep_mark(apply->txn, &registration, &all[i]);
         }
     }
-    registration.leftovers = (struct codec_list){0};
+    registration.leftovers = (union list_of_registration_leftover){0};
     registration.confirmed_lineage = cluster.lineage;
     registration.unconfirmed = false;
     registration_row_put(apply->txn, &registration);

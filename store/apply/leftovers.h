@@ -23,6 +23,6 @@ void leftovers_drop(struct apply *apply, struct registration_view *registration)
 void leftovers_note_end(struct apply *apply, struct registration_view *registration);
 
 /* Store those that a node brings, and that the state does not know. */
-void leftovers_adopt(struct apply *apply, struct codec_list brought);
+void leftovers_adopt(struct apply *apply, union list_of_registration_leftover brought);
 
 #endif

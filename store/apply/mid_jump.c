@@ -43,11 +43,11 @@ static bool is_long(const struct log_cover *cover)
     return is_unbroken(cover) && cover->span.mids.count >= MID_COUNT_MIN;
 }
 
-bool mid_jump_continue(struct codec_list covers, const struct log_cover *cover)
+bool mid_jump_continue(union list_of_log_cover covers, const struct log_cover *cover)
 {
     const struct mid_range *mids = &cover->span.mids;
     for (size_t i = covers.count; i-- > 0;) {
-        struct log_cover *known = (struct log_cover *)covers.items + i;
+        struct log_cover *known = covers.items + i;
         struct mid_range *own = &known->span.mids;
         /* After its counter was reset, a gateway has the same MIDs at a later time. */
         const bool is_reused =
@@ -67,11 +67,11 @@ bool mid_jump_continue(struct codec_list covers, const struct log_cover *cover)
 }
 
 /* The usual time from one MID to the next, by the gateway's longest unbroken cover. 0 if it has none. */
-static uint64_t usual_step_ms(struct codec_list covers, const struct log_cover *cover)
+static uint64_t usual_step_ms(union list_of_log_cover covers, const struct log_cover *cover)
 {
     const struct log_cover *longest = is_long(cover) ? cover : NULL;
     for (size_t i = 0; i < covers.count; i++) {
-        const struct log_cover *one = (const struct log_cover *)covers.items + i;
+        const struct log_cover *one = covers.items + i;
         if (has_mids_of(one, cover->span.serial) && is_long(one) &&
             (longest == NULL || one->span.mids.count > longest->span.mids.count)) {
             longest = one;
@@ -116,11 +116,12 @@ static bool find_gap(const struct log_cover *left, const struct log_cover *right
     return steps >= 2 && width_of(&out->mids) / RUSH_FACTOR_MAX < steps;
 }
 
-bool mid_jump_before(struct codec_list covers, const struct log_cover *cover, struct log_span *out)
+bool mid_jump_before(union list_of_log_cover covers, const struct log_cover *cover,
+                     struct log_span *out)
 {
     const struct log_cover *left = NULL;
     for (size_t i = 0; i < covers.count; i++) {
-        const struct log_cover *one = (const struct log_cover *)covers.items + i;
+        const struct log_cover *one = covers.items + i;
         if (has_mids_of(one, cover->span.serial) && one->span.from_ms <= cover->span.from_ms &&
             may_border_gap(one) && (left == NULL || one->span.until_ms > left->span.until_ms)) {
             left = one;
@@ -130,10 +131,11 @@ bool mid_jump_before(struct codec_list covers, const struct log_cover *cover, st
            find_gap(left, cover, usual_step_ms(covers, cover), out);
 }
 
-bool mid_jump_after(struct codec_list covers, const struct log_cover *cover, struct log_span *out)
+bool mid_jump_after(union list_of_log_cover covers, const struct log_cover *cover,
+                    struct log_span *out)
 {
     for (size_t i = 0; i < covers.count && !cover->span.mids.has_next; i++) {
-        const struct log_cover *one = (const struct log_cover *)covers.items + i;
+        const struct log_cover *one = covers.items + i;
         if (has_mids_of(one, cover->span.serial) && one->span.until_ms > cover->span.until_ms &&
             may_border_gap(one)) {
             return find_gap(cover, one, usual_step_ms(covers, cover), out);
@@ -172,7 +174,7 @@ static void narrow(const struct log_span *cover, struct log_gap *gap)
 }
 
 /* One pass from each end finds all covers that join. */
-void mid_jump_fill(struct codec_list covers, struct log_gap *gap)
+void mid_jump_fill(union list_of_log_cover covers, struct log_gap *gap)
 {
     const struct log_cover *items = covers.items;
     for (size_t i = 0; i < 2 * covers.count; i++) {

@@ -19,13 +19,15 @@
 #include "rows/gap_row.h"
 
 /* Extend the cover of the same reader that `cover` continues or repeats. False if there is none. */
-bool mid_jump_continue(struct codec_list covers, const struct log_cover *cover);
+bool mid_jump_continue(union list_of_log_cover covers, const struct log_cover *cover);
 
 /* The jump before a cover that is not in the list yet, or after it. False if there is none that is a gap. */
-bool mid_jump_before(struct codec_list covers, const struct log_cover *cover, struct log_span *out);
-bool mid_jump_after(struct codec_list covers, const struct log_cover *cover, struct log_span *out);
+bool mid_jump_before(union list_of_log_cover covers, const struct log_cover *cover,
+                     struct log_span *out);
+bool mid_jump_after(union list_of_log_cover covers, const struct log_cover *cover,
+                    struct log_span *out);
 
 /* Narrow an open jump from both ends by the MIDs that the covers have. */
-void mid_jump_fill(struct codec_list covers, struct log_gap *gap);
+void mid_jump_fill(union list_of_log_cover covers, struct log_gap *gap);
 
 #endif

@@ -16,7 +16,8 @@ bool organisation_is_known(struct slice organisation)
 
 struct slice organisation_in_use(struct txn *txn)
 {
-    const struct codec_list all = rows_all(txn, TABLE_CREDENTIAL, &credential_view_codec);
+    const union list_of_credential_view all = {
+        .any = rows_all(txn, TABLE_CREDENTIAL, &credential_view_codec)};
     const struct credential_view *credentials = all.items;
     for (size_t i = 0; i < all.count; i++) {
         if (credentials[i].selected && organisation_is_known(credentials[i].organisation)) {

@@ -13,7 +13,8 @@
 #include "command_fields.h"
 #include "rows.h"
 #include "store/alert_commands.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 /* ---- Findings ---- */
 
@@ -66,19 +67,20 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
         sum->has_reached = true;
         sum->detail = more->detail;
         sum->has_more_people = false;
-        sum->people = (struct codec_list){0};
+        sum->people = (union codec_texts){0};
     }
     sum->has_more_people |= more->has_more_people;
     bool done = true;
     for (size_t i = 0; done && i < more->people.count; i++) {
-        done = add_person(sum, ((const struct slice *)more->people.items)[i], arena);
+        done = add_person(sum, more->people.items[i], arena);
     }
     return done;
 }
 
 /* ---- Requests for a release ---- */
 
-const struct alert_view *alert_release_find(struct codec_list alerts, const struct release_ask *ask)
+const struct alert_view *alert_release_find(union list_of_alert_view alerts,
+                                            const struct release_ask *ask)
 {
     const struct alert_view *all = alerts.items;
     for (size_t i = 0; i < alerts.count; i++) {
@@ -95,7 +97,7 @@ const struct alert_view *alert_release_find(struct codec_list alerts, const stru
     return NULL;
 }
 
-bool alert_releases_are_full(struct codec_list alerts)
+bool alert_releases_are_full(union list_of_alert_view alerts)
 {
     const struct alert_view *all = alerts.items;
     size_t count = 0;
@@ -213,11 +215,11 @@ void alert_claim_put(struct txn *txn, uint64_t number, struct slice mails)
     }
 }
 
-void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
-                       size_t at)
+void alert_rows_remove(struct txn *txn, union list_of_alert_view *all,
+                       struct alert_counters *counters, size_t at)
 {
     char room[KEY_SIZE];
-    struct alert_view *alert = (struct alert_view *)all->items + at;
+    struct alert_view *alert = all->items + at;
     if (alert->done_ms == 0) {
         counters->open--;
         counters->dropped++;
@@ -246,7 +248,7 @@ static bool keeps_open_alerts(struct txn *txn)
     return cluster_row_get(txn, &cluster) && cluster.level >= ALERT_SCOPE_LEVEL;
 }
 
-bool alert_rows_have_room(struct txn *txn, struct codec_list all, uint64_t kind)
+bool alert_rows_have_room(struct txn *txn, union list_of_alert_view all, uint64_t kind)
 {
     const struct alert_view *rows = all.items;
     size_t open_count = 0;
@@ -259,8 +261,8 @@ bool alert_rows_have_room(struct txn *txn, struct codec_list all, uint64_t kind)
            !keeps_open_alerts(txn);
 }
 
-static void make_room(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
-                      size_t limit)
+static void make_room(struct txn *txn, union list_of_alert_view *all,
+                      struct alert_counters *counters, size_t limit)
 {
     const struct alert_view *rows = all->items;
     size_t count = 0;
@@ -284,7 +286,7 @@ static void make_room(struct txn *txn, struct codec_list *all, struct alert_coun
     }
 }
 
-void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+void alert_rows_add(struct txn *txn, union list_of_alert_view *all, struct alert_counters *counters,
                     struct alert_view *alert)
 {
     struct alert_view *rows = all->items;
@@ -295,7 +297,7 @@ void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counte
     alert_row_put(txn, alert);
 }
 
-struct codec_list alert_rows_all(struct txn *txn)
+union list_of_alert_view alert_rows_all(struct txn *txn)
 {
     struct alert_view *all = arena_try_alloc(txn->arena, ROWS_MAX, sizeof *all);
     size_t count = 0;
@@ -311,7 +313,7 @@ struct codec_list alert_rows_all(struct txn *txn)
         row_decode(txn, scan.value, &alert_view_codec, &all[count++]);
     }
     scan_close(&scan);
-    return (struct codec_list){all, failed(txn->status) ? 0 : count};
+    return (union list_of_alert_view){.items = all, .count = failed(txn->status) ? 0 : count};
 }
 
 /* ---- Watches ---- */
@@ -332,15 +334,16 @@ static const struct codec_field watches_fields[] = {
 };
 static const struct codec watches_codec = CODEC(struct list_row, "watches", watches_fields);
 
-struct codec_list watch_rows_get(struct txn *txn)
+union list_of_watch_view watch_rows_get(struct txn *txn)
 {
-    return list_get(txn, slice_of(watches_codec.name), &watches_codec);
+    return (union list_of_watch_view){
+        .any = list_get(txn, slice_of(watches_codec.name), &watches_codec)};
 }
 
-void watch_rows_put(struct txn *txn, struct codec_list watches)
+void watch_rows_put(struct txn *txn, union list_of_watch_view watches)
 {
     row_put(txn, TABLE_META, slice_of(watches_codec.name), &watches_codec,
-            &(struct list_row){watches});
+            &(struct list_row){watches.any});
 }
 
 static const struct codec_field indicators_fields[] = {
@@ -349,19 +352,20 @@ static const struct codec_field indicators_fields[] = {
 static const struct codec indicators_codec =
     CODEC(struct list_row, "indicators", indicators_fields);
 
-struct codec_list watch_indicators_get(struct txn *txn, struct slice name)
+union list_of_observable watch_indicators_get(struct txn *txn, struct slice name)
 {
     char room[KEY_SIZE];
-    return list_get(txn, key_of(WATCH_PREFIX, name, room), &indicators_codec);
+    return (union list_of_observable){
+        .any = list_get(txn, key_of(WATCH_PREFIX, name, room), &indicators_codec)};
 }
 
-void watch_indicators_put(struct txn *txn, struct slice name, struct codec_list indicators)
+void watch_indicators_put(struct txn *txn, struct slice name, union list_of_observable indicators)
 {
     char room[KEY_SIZE];
     const struct slice key = key_of(WATCH_PREFIX, name, room);
     if (indicators.count == 0) {
         txn_delete(txn, TABLE_META, key);
     } else {
-        row_put(txn, TABLE_META, key, &indicators_codec, &(struct list_row){indicators});
+        row_put(txn, TABLE_META, key, &indicators_codec, &(struct list_row){indicators.any});
     }
 }

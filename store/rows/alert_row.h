@@ -34,23 +34,23 @@ struct slice alert_claim_get(struct txn *txn, uint64_t number);
 void alert_claim_put(struct txn *txn, uint64_t number, struct slice mails);
 
 /* Whether a finding of this kind may raise an alert of its own. */
-bool alert_rows_have_room(struct txn *txn, struct codec_list all, uint64_t kind);
+bool alert_rows_have_room(struct txn *txn, union list_of_alert_view all, uint64_t kind);
 
 /* Give the alert its number and store it. At its limit, `all`, from alert_rows_all(), loses those that are done. The
  * caller limits the open ones. */
-void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+void alert_rows_add(struct txn *txn, union list_of_alert_view *all, struct alert_counters *counters,
                     struct alert_view *alert);
-void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
-                       size_t at);
+void alert_rows_remove(struct txn *txn, union list_of_alert_view *all,
+                       struct alert_counters *counters, size_t at);
 
 /* The oldest first, with space for as many as there can be. */
-struct codec_list alert_rows_all(struct txn *txn);
+union list_of_alert_view alert_rows_all(struct txn *txn);
 
-struct codec_list watch_rows_get(struct txn *txn);
-void watch_rows_put(struct txn *txn, struct codec_list watches);
+union list_of_watch_view watch_rows_get(struct txn *txn);
+void watch_rows_put(struct txn *txn, union list_of_watch_view watches);
 
 /* Of struct observable. To put none deletes the row. */
-struct codec_list watch_indicators_get(struct txn *txn, struct slice name);
-void watch_indicators_put(struct txn *txn, struct slice name, struct codec_list indicators);
+union list_of_observable watch_indicators_get(struct txn *txn, struct slice name);
+void watch_indicators_put(struct txn *txn, struct slice name, union list_of_observable indicators);
 
 #endif

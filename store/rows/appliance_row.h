@@ -11,7 +11,6 @@
 #include "store/habit.h"
 #include "store/schema/appliances.h"
 
-#define APPLIANCE_HOUR_MS UINT64_C(3600000)
 #define APPLIANCE_HOURS 24
 #define APPLIANCE_STEP_MS UINT64_C(300000)
 /* An hour, and the step that has begun. */
@@ -42,10 +41,10 @@ struct appliance_row {
     uint64_t first_arrival_ms;
     uint64_t last_arrival_ms;
     /* Of struct appliance_count, oldest first: records by steps, the others by hours. */
-    struct codec_list records;
-    struct codec_list lines;
-    struct codec_list lines_not_understood;
-    struct codec_list misread;
+    union list_of_appliance_count records;
+    union list_of_appliance_count lines;
+    union list_of_appliance_count lines_not_understood;
+    union list_of_appliance_count misread;
     struct habit_row habit;
     struct log_end end;
 };

@@ -111,7 +111,7 @@ static void add_to_sum(struct archive_sum *sum, uint64_t month, uint64_t count)
     sum->count += count;
 }
 
-struct archive_sum archive_sum_absent(const struct codec_list *months)
+struct archive_sum archive_sum_absent(const union list_of_archive_month *months)
 {
     const struct archive_month *lines = months->items;
     struct archive_sum sum = {0};
@@ -127,7 +127,7 @@ bool archive_month_is_due(const struct archive_month *month, const struct archiv
            month->month < (month->is_web ? expire->web_before_month : expire->mail_before_month);
 }
 
-struct archive_sum archive_sum_due(const struct codec_list *months,
+struct archive_sum archive_sum_due(const union list_of_archive_month *months,
                                    const struct archive_expire *expire)
 {
     const struct archive_month *lines = months->items;

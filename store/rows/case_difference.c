@@ -15,48 +15,45 @@ bool case_text_equal(const struct case_text *left, const struct case_text *right
     return slice_equal(left->text, right->text) && slice_equal(left->type, right->type);
 }
 
-size_t case_observable_find(const struct codec_list *list, const struct observable *wanted)
+size_t case_observable_find(const union list_of_case_observable *list,
+                            const struct observable *wanted)
 {
-    const struct case_observable *items = list->items;
     size_t i = 0;
-    while (i < list->count && !observable_equal(&items[i].observable, wanted)) {
+    while (i < list->count && !observable_equal(&list->items[i].observable, wanted)) {
         i++;
     }
     return i;
 }
 
-size_t observable_find(const struct codec_list *list, const struct observable *wanted)
+size_t observable_find(const union list_of_observable *list, const struct observable *wanted)
 {
-    const struct observable *items = list->items;
     size_t i = 0;
-    while (i < list->count && !observable_equal(&items[i], wanted)) {
+    while (i < list->count && !observable_equal(&list->items[i], wanted)) {
         i++;
     }
     return i;
 }
 
-size_t case_note_find(const struct codec_list *list, const struct case_text *wanted)
+size_t case_note_find(const union list_of_case_note_view *list, const struct case_text *wanted)
 {
-    const struct case_note_view *items = list->items;
     size_t i = 0;
-    while (i < list->count && !case_text_equal(&items[i].text, wanted)) {
+    while (i < list->count && !case_text_equal(&list->items[i].text, wanted)) {
         i++;
     }
     return i;
 }
 
-size_t case_text_find(const struct codec_list *list, const struct case_text *wanted)
+size_t case_text_find(const union list_of_case_text *list, const struct case_text *wanted)
 {
-    const struct case_text *items = list->items;
     size_t i = 0;
-    while (i < list->count && !case_text_equal(&items[i], wanted)) {
+    while (i < list->count && !case_text_equal(&list->items[i], wanted)) {
         i++;
     }
     return i;
 }
 
 static bool differ_observables(const struct case_view *wanted, const struct case_content *cloud,
-                               const struct codec_list *withheld, struct arena *arena,
+                               const union list_of_observable *withheld, struct arena *arena,
                                struct case_difference *out)
 {
     const struct case_observable *ours = wanted->observables.items;
@@ -108,7 +105,7 @@ static bool differ_texts(const struct case_view *wanted, const struct case_conte
 }
 
 bool case_differ(const struct case_view *wanted, const struct case_content *cloud,
-                 const struct codec_list *withheld, struct arena *arena,
+                 const union list_of_observable *withheld, struct arena *arena,
                  struct case_difference *out)
 {
     *out = (struct case_difference){

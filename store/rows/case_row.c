@@ -189,12 +189,12 @@ size_t case_action_count(struct txn *txn, uint64_t id)
     return find_actions(txn, id, numbers);
 }
 
-void case_action_list(struct txn *txn, uint64_t id, struct codec_list *out)
+void case_action_list(struct txn *txn, uint64_t id, union list_of_action_view *out)
 {
     uint64_t numbers[STORE_CASE_ACTIONS_MAX];
     const size_t count = find_actions(txn, id, numbers);
     struct action_view *rows = arena_try_alloc(txn->arena, count, sizeof *rows);
-    *out = (struct codec_list){.items = rows};
+    *out = (union list_of_action_view){.items = rows};
     if (rows == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read the actions of a case"));
         return;
@@ -228,25 +228,24 @@ void case_tick_delete(struct txn *txn, uint64_t id, uint64_t key)
 /* Without `items`, the list only counts. */
 static bool add_tick(struct txn *txn, struct slice key, struct slice value, void *context)
 {
-    struct codec_list *ticks = context;
+    union list_of_case_tick_view *ticks = context;
     (void)key;
     if (ticks->items != NULL) {
-        row_decode(txn, value, &case_tick_view_codec,
-                   (struct case_tick_view *)ticks->items + ticks->count);
+        row_decode(txn, value, &case_tick_view_codec, ticks->items + ticks->count);
     }
     ticks->count++;
     return true;
 }
 
-struct codec_list case_tick_list(struct txn *txn, uint64_t id)
+union list_of_case_tick_view case_tick_list(struct txn *txn, uint64_t id)
 {
     const struct key prefix = key_of_id('t', id);
-    struct codec_list counted = {0};
+    union list_of_case_tick_view counted = {0};
     scan_prefix(txn, key_slice(&prefix), key_slice(&prefix), add_tick, &counted);
     if (counted.count == 0) {
         return counted;
     }
-    struct codec_list ticks = {
+    union list_of_case_tick_view ticks = {
         .items = arena_try_alloc(txn->arena, counted.count, sizeof(struct case_tick_view))};
     if (ticks.items == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read the ticks of a case"));
@@ -270,9 +269,9 @@ static void delete_evidence(struct txn *txn, uint64_t id)
         const struct key key = action_key(id, numbers[i]);
         txn_delete(txn, TABLE_META, key_slice(&key));
     }
-    const struct codec_list ticks = case_tick_list(txn, id);
+    const union list_of_case_tick_view ticks = case_tick_list(txn, id);
     for (size_t i = 0; i < ticks.count; i++) {
-        case_tick_delete(txn, id, ((const struct case_tick_view *)ticks.items)[i].key);
+        case_tick_delete(txn, id, ticks.items[i].key);
     }
 }
 
@@ -326,9 +325,8 @@ void case_row_put(struct txn *txn, const struct case_view *row)
 void case_row_delete(struct txn *txn, const struct case_view *row)
 {
     static const char kinds[] = {'c', 'h', 'w', 'b', 's'};
-    const struct case_observable *observables = row->observables.items;
     for (size_t i = 0; i < row->observables.count; i++) {
-        case_index_delete(txn, observables[i].observable.value, row->id);
+        case_index_delete(txn, row->observables.items[i].observable.value, row->id);
     }
     for (size_t i = 0; i < sizeof kinds; i++) {
         const struct key key = key_of_id(kinds[i], row->id);

@@ -56,14 +56,14 @@ void case_action_delete(struct txn *txn, const struct action_view *action);
 size_t case_action_count(struct txn *txn, uint64_t id);
 
 /* A list of struct action_view, the oldest first. */
-void case_action_list(struct txn *txn, uint64_t id, struct codec_list *out);
+void case_action_list(struct txn *txn, uint64_t id, union list_of_action_view *out);
 
 bool case_tick_has(struct txn *txn, uint64_t id, uint64_t key);
 void case_tick_put(struct txn *txn, uint64_t id, const struct case_tick_view *tick);
 void case_tick_delete(struct txn *txn, uint64_t id, uint64_t key);
 
 /* A list of struct case_tick_view, in the order of their keys. */
-struct codec_list case_tick_list(struct txn *txn, uint64_t id);
+union list_of_case_tick_view case_tick_list(struct txn *txn, uint64_t id);
 
 /* Nothing if the cloud was never seen to have it. */
 bool case_base_get(struct txn *txn, uint64_t id, struct case_content *out);

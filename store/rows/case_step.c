@@ -5,6 +5,7 @@
  */
 #include "case_step.h"
 
+#include "base/array.h"
 #include "case_difference.h"
 
 static struct case_step edit_of(const struct case_view *wanted,
@@ -30,7 +31,7 @@ static struct case_step change_of(const struct case_view *wanted,
         {.kind = CASE_STEP_ADD, .content.observables = difference->added},
         {.kind = CASE_STEP_ADD, .content.texts = difference->texts_added},
     };
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < COUNT(steps); i++) {
         if (steps[i].content.observables.count + steps[i].content.texts.count > 0) {
             return steps[i];
         }
@@ -39,7 +40,8 @@ static struct case_step change_of(const struct case_view *wanted,
 }
 
 bool case_step_next(const struct case_view *wanted, const struct case_content *base,
-                    const struct codec_list *withheld, struct arena *arena, struct case_step *out)
+                    const union list_of_observable *withheld, struct arena *arena,
+                    struct case_step *out)
 {
     const struct case_content nothing = {0};
     struct case_difference difference;
@@ -61,14 +63,13 @@ bool case_step_next(const struct case_view *wanted, const struct case_content *b
 
 static size_t count_present(const struct case_content *items, const struct case_content *cloud)
 {
-    const struct observable *observables = items->observables.items;
-    const struct case_text *texts = items->texts.items;
     size_t count = 0;
     for (size_t i = 0; i < items->observables.count; i++) {
-        count += observable_find(&cloud->observables, &observables[i]) < cloud->observables.count;
+        count += observable_find(&cloud->observables, &items->observables.items[i]) <
+                 cloud->observables.count;
     }
     for (size_t i = 0; i < items->texts.count; i++) {
-        count += case_text_find(&cloud->texts, &texts[i]) < cloud->texts.count;
+        count += case_text_find(&cloud->texts, &items->texts.items[i]) < cloud->texts.count;
     }
     return count;
 }

@@ -11,7 +11,8 @@
 /* The next one from the base (NULL: the cloud has nothing yet) towards the case; CASE_STEP_NONE if they are the
  * same. False when memory runs out. */
 bool case_step_next(const struct case_view *wanted, const struct case_content *base,
-                    const struct codec_list *withheld, struct arena *arena, struct case_step *out);
+                    const union list_of_observable *withheld, struct arena *arena,
+                    struct case_step *out);
 
 /* Does the cloud's content show that the step was carried out? */
 bool case_step_is_done(const struct case_step *step, const struct case_content *cloud);

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/units.h"
 #include "big_endian.h"
 #include "command_fields.h"
 #include "store/retention_view.h"
@@ -92,7 +93,7 @@ static bool find_open_line(struct txn *txn, uint64_t last, const struct deletion
 {
     for (uint64_t back = 0; back < last && back < (uint64_t)OPEN_LINES_MAX; back++) {
         if (!deletion_line_get(txn, last - back, out) ||
-            out->began_ms / RETENTION_DAY_MS != added->began_ms / RETENTION_DAY_MS) {
+            out->began_ms / DAY_MS != added->began_ms / DAY_MS) {
             return false;
         }
         if (out->reason == added->reason && out->retention_class == added->retention_class &&

@@ -9,8 +9,9 @@
 
 #include "archive_row.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "retention_row.h"
-#include "store/gap_commands.h"
+#include "store/schema/gaps.h"
 
 #define NUMBER(type, tag, member) CODEC_OPTIONAL(struct type, tag, member, CODEC_U64, UINT64_MAX)
 
@@ -73,7 +74,7 @@ static uint64_t month_floor_ms(uint64_t month)
 {
     const uint64_t epoch_month = UINT64_C(1970) * 12;
     const uint64_t mean_month_ms = UINT64_C(2629746000);
-    return month > epoch_month ? (month - epoch_month) * mean_month_ms - 3 * RETENTION_DAY_MS : 0;
+    return month > epoch_month ? (month - epoch_month) * mean_month_ms - 3 * DAY_MS : 0;
 }
 
 /* An answer about earlier times has the note on deleted records. */
@@ -124,7 +125,7 @@ struct codec_list cover_row_get(struct txn *txn)
                : (struct codec_list){0};
 }
 
-void cover_row_put(struct txn *txn, struct codec_list covers)
+void cover_row_put(struct txn *txn, union list_of_log_cover covers)
 {
-    row_put(txn, TABLE_META, slice_of("covers"), &cover_row_codec, &(struct cover_row){covers});
+    row_put(txn, TABLE_META, slice_of("covers"), &cover_row_codec, &(struct cover_row){covers.any});
 }

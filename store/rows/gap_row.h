@@ -7,7 +7,6 @@
 #define STORE_GAP_ROW_H
 
 #include "db/txn.h"
-#include "store/gap_commands.h"
 #include "store/gaps.h"
 #include "store/schema/gaps.h"
 
@@ -25,6 +24,6 @@ void gap_row_put(struct txn *txn, const struct gap_row *row);
 
 /* A list of struct log_cover, by their start. */
 struct codec_list cover_row_get(struct txn *txn);
-void cover_row_put(struct txn *txn, struct codec_list covers);
+void cover_row_put(struct txn *txn, union list_of_log_cover covers);
 
 #endif

@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/units.h"
 
-#define MINUTE_MS UINT64_C(60000)
 #define PERIOD_MINUTES 10
 #define SLOT_MINUTES 30
 #define DAY_SLOTS UINT64_C(48)

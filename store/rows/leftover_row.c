@@ -65,7 +65,8 @@ bool leftover_is_same_place(const struct registration_leftover *left,
     return entry_serials_equal(left->serial, right->serial);
 }
 
-void leftover_remove(struct codec_list *leftovers, const struct registration_leftover *place)
+void leftover_remove(union list_of_registration_leftover *leftovers,
+                     const struct registration_leftover *place)
 {
     struct registration_leftover *all = leftovers->items;
     size_t count = 0;
@@ -77,7 +78,7 @@ void leftover_remove(struct codec_list *leftovers, const struct registration_lef
     leftovers->count = count;
 }
 
-void leftover_append(struct txn *txn, struct codec_list *leftovers,
+void leftover_append(struct txn *txn, union list_of_registration_leftover *leftovers,
                      const struct registration_leftover *leftover)
 {
     const struct registration_leftover *before = leftovers->items;
@@ -92,7 +93,7 @@ void leftover_append(struct txn *txn, struct codec_list *leftovers,
         all[count++] = before[i];
     }
     all[count++] = *leftover;
-    *leftovers = (struct codec_list){.items = all, .count = count};
+    *leftovers = (union list_of_registration_leftover){.items = all, .count = count};
 }
 
 static bool has_ended(const struct registration_view *registration,
@@ -117,19 +118,20 @@ static bool is_seen(const struct entries_view *entries,
            sight_is_clear(entry_sight(entry));
 }
 
-struct codec_list leftover_select_unknown(struct txn *txn, struct codec_list brought)
+union list_of_registration_leftover
+leftover_select_unknown(struct txn *txn, union list_of_registration_leftover brought)
 {
     struct cluster_view cluster = {0};
     struct registration_view registration;
     struct entries_view entries;
-    struct codec_list unknown = {0};
+    union list_of_registration_leftover unknown = {0};
     (void)cluster_row_get(txn, &cluster);
     (void)entry_row_get(txn, &entries);
     registration_row_get(txn, &registration);
     const struct registration_leftover own = leftover_of(txn, &registration, 0);
     const bool has_own = registration_exists(&registration) && !registration.is_gone;
     for (size_t i = 0; i < brought.count; i++) {
-        struct registration_leftover one = ((const struct registration_leftover *)brought.items)[i];
+        struct registration_leftover one = brought.items[i];
         if (slice_equal(one.cluster_id, cluster.cluster_id)) {
             one.cluster_id = (struct slice){0};
         }

@@ -27,13 +27,15 @@ bool leftover_is_same_place(const struct registration_leftover *left,
                             const struct registration_leftover *right);
 
 /* Remove the one in the place of `place`. */
-void leftover_remove(struct codec_list *leftovers, const struct registration_leftover *place);
+void leftover_remove(union list_of_registration_leftover *leftovers,
+                     const struct registration_leftover *place);
 
 /* A full list loses its oldest. */
-void leftover_append(struct txn *txn, struct codec_list *leftovers,
+void leftover_append(struct txn *txn, union list_of_registration_leftover *leftovers,
                      const struct registration_leftover *leftover);
 
 /* Those of `brought` that the state does not know, in the form in which it stores them. */
-struct codec_list leftover_select_unknown(struct txn *txn, struct codec_list brought);
+union list_of_registration_leftover
+leftover_select_unknown(struct txn *txn, union list_of_registration_leftover brought);
 
 #endif

@@ -10,9 +10,7 @@
 
 #include "appliance_row.h"
 #include "base/crc32c.h"
-
-#define HOUR_MS APPLIANCE_HOUR_MS
-#define DAY_MS (24 * HOUR_MS)
+#include "base/units.h"
 
 /* Older lines are an import, even if a service reads them. A habit lasts as long. */
 #define FOLLOWED_AGE_MAX_MS (14 * DAY_MS)

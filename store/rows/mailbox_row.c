@@ -7,7 +7,8 @@
 
 #include <stdio.h>
 
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 
 void mailbox_row_get(struct txn *txn, struct mailbox_view *out)
 {

@@ -5,10 +5,11 @@
  */
 #include "misdated_row.h"
 
+#include "base/units.h"
 #include "store/retention_view.h"
 
 /* A date that is further from all periods is taken for another mistake. */
-#define DISTANCE_MS_MAX (7 * RETENTION_DAY_MS)
+#define DISTANCE_MS_MAX (7 * DAY_MS)
 
 void misdated_row_get(struct txn *txn, struct misdated *out)
 {
@@ -17,7 +18,8 @@ void misdated_row_get(struct txn *txn, struct misdated *out)
     }
 }
 
-bool misdated_meets(const struct codec_list *periods, uint64_t since_ms, uint64_t until_ms)
+bool misdated_meets(const union list_of_misdated_period *periods, uint64_t since_ms,
+                    uint64_t until_ms)
 {
     const struct misdated_period *items = periods->items;
     for (size_t i = 0; i < periods->count && since_ms <= until_ms; i++) {
@@ -38,14 +40,14 @@ void misdated_row_add(struct txn *txn, bool is_web, uint64_t time_ms)
 {
     struct misdated row;
     misdated_row_get(txn, &row);
-    struct codec_list *list = is_web ? &row.web : &row.mail;
+    union list_of_misdated_period *list = is_web ? &row.web : &row.mail;
     if (misdated_meets(list, time_ms, time_ms)) {
         return;
     }
     struct misdated_period periods[MISDATED_PERIODS_MAX];
     struct misdated_period *nearest = NULL;
     for (size_t i = 0; i < list->count; i++) {
-        periods[i] = ((const struct misdated_period *)list->items)[i];
+        periods[i] = list->items[i];
         if (nearest == NULL || distance_ms(periods[i], time_ms) < distance_ms(*nearest, time_ms)) {
             nearest = &periods[i];
         }

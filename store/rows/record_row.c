@@ -66,9 +66,8 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
     at = append(at, put->body);
     (void)append(at, put->packed_keys);
     out->size = size;
-    const struct index_key *keys = put->keys.items;
     for (size_t i = 0; i < put->keys.count; i++) {
-        if (!packed_keys_spell(out, &keys[i])) {
+        if (!packed_keys_spell(out, &put->keys.items[i])) {
             return false;
         }
     }

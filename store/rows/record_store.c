@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/units.h"
 #include "big_endian.h"
 #include "block_table.h"
 #include "identity_pages.h"
@@ -635,7 +636,7 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
 }
 
 /* Parts of one message may differ so much in their start, as when a scanner's log dates it. */
-#define START_SLACK_MS UINT64_C(3600000)
+#define START_SLACK_MS HOUR_MS
 
 /* The revisions of the row's own message, without those of another use of its id. Applying reads no bodies, so times
  * decide: what was merged with the row begins no later, and a part that begins earlier was raised above it. */

@@ -8,11 +8,13 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/crc32c.h"
+#include "base/units.h"
 #include "store/retention_view.h"
 
 /* A record that is further from its run's periods begins another. */
-#define DISTANCE_MS_MAX (7 * RETENTION_DAY_MS)
+#define DISTANCE_MS_MAX (7 * DAY_MS)
 
 /* Enough for the batches of several feeds. */
 #define FINGERPRINT_SIZE sizeof(uint64_t)
@@ -20,7 +22,7 @@
 #define RECENT_KEY "refused/recent"
 
 struct refused_row {
-    struct codec_list periods;
+    union list_of_refused_period periods;
 };
 
 static const struct codec_field row_fields[] = {
@@ -34,14 +36,15 @@ static struct slice row_key(bool is_web)
     return slice_of(is_web ? "refused/web" : "refused/mail");
 }
 
-struct codec_list refused_row_get(struct txn *txn, bool is_web)
+union list_of_refused_period refused_row_get(struct txn *txn, bool is_web)
 {
     struct refused_row row;
-    return row_get(txn, TABLE_META, row_key(is_web), &row_codec, &row) ? row.periods
-                                                                       : (struct codec_list){0};
+    return row_get(txn, TABLE_META, row_key(is_web), &row_codec, &row)
+               ? row.periods
+               : (union list_of_refused_period){0};
 }
 
-void refused_row_put(struct txn *txn, bool is_web, struct codec_list periods)
+void refused_row_put(struct txn *txn, bool is_web, union list_of_refused_period periods)
 {
     struct refused_period *items = periods.items;
     struct refused_row row = {.periods.items = items};
@@ -61,8 +64,8 @@ static uint64_t distance_ms(const struct refused_period *period, uint64_t time_m
     return time_ms > period->newest_ms ? time_ms - period->newest_ms : 0;
 }
 
-struct refused_period *refused_row_find(struct codec_list periods, struct slice run, bool is_own,
-                                        const struct refused_record *record)
+struct refused_period *refused_row_find(union list_of_refused_period periods, struct slice run,
+                                        bool is_own, const struct refused_record *record)
 {
     struct refused_period *items = periods.items;
     struct refused_period *found = NULL;
@@ -82,7 +85,7 @@ static struct slice fingerprint_of(struct slice run, struct slice feed,
 {
     const struct slice parts[] = {run, feed, record->serial, record->id};
     uint32_t crc = (uint32_t)record->kind;
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < COUNT(parts); i++) {
         crc = crc32c(crc32c(crc, parts[i]), slice_of("/"));
     }
     return u64_key(record->time_ms << 32U | crc, storage);
@@ -124,7 +127,7 @@ static void merge(struct refused_period *period, struct refused_period *other)
 }
 
 /* The list has room for REFUSED_PERIODS_MAX. */
-static void add_period(struct codec_list *list, struct refused_period added)
+static void add_period(union list_of_refused_period *list, struct refused_period added)
 {
     struct refused_period *periods = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -147,11 +150,11 @@ struct refused_period refused_row_add(struct txn *txn, const struct records_refu
                                       bool is_web, uint64_t now_ms)
 {
     const struct refused_record *records = refusal->records.items;
-    const struct codec_list stored = refused_row_get(txn, is_web);
+    const union list_of_refused_period stored = refused_row_get(txn, is_web);
     struct refused_period periods[REFUSED_PERIODS_MAX];
-    struct codec_list list = {periods, stored.count};
+    union list_of_refused_period list = {.items = periods, .count = stored.count};
     for (size_t i = 0; i < stored.count; i++) {
-        periods[i] = ((const struct refused_period *)stored.items)[i];
+        periods[i] = stored.items[i];
     }
     struct slice known;
     struct buffer recent = {0};
@@ -191,7 +194,7 @@ struct refused_period refused_row_add(struct txn *txn, const struct records_refu
 
 void refused_row_forget(struct txn *txn, bool is_web, struct slice run, struct slice serial)
 {
-    const struct codec_list periods = refused_row_get(txn, is_web);
+    const union list_of_refused_period periods = refused_row_get(txn, is_web);
     struct refused_period *items = periods.items;
     for (size_t i = 0; i < periods.count; i++) {
         if (slice_equal(items[i].run, run) &&

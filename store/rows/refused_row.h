@@ -11,15 +11,15 @@
 #include "store/imports.h"
 
 /* A list of struct refused_period, in the order in which they were noted. */
-struct codec_list refused_row_get(struct txn *txn, bool is_web);
+union list_of_refused_period refused_row_get(struct txn *txn, bool is_web);
 
 /* Periods whose count is 0 are taken out of the list. */
-void refused_row_put(struct txn *txn, bool is_web, struct codec_list periods);
+void refused_row_put(struct txn *txn, bool is_web, union list_of_refused_period periods);
 
 /* Of the periods that lack such a record, the one that ends first; NULL if there is none. `is_own` chooses between
  * the periods of this run and those of others. */
-struct refused_period *refused_row_find(struct codec_list periods, struct slice run, bool is_own,
-                                        const struct refused_record *record);
+struct refused_period *refused_row_find(union list_of_refused_period periods, struct slice run,
+                                        bool is_own, const struct refused_record *record);
 
 /* Whether the record is among the last that this run and feed were refused. */
 bool refused_row_is_recent(struct txn *txn, struct slice run, struct slice feed,

@@ -9,7 +9,7 @@
 #include "rows.h"
 #include "store/command.h"
 
-const struct member *member_find_serial(const struct codec_list *members, struct slice serial)
+const struct member *member_find_serial(const union list_of_member *members, struct slice serial)
 {
     const struct member *all = members->items;
     const struct member *removed = NULL;
@@ -43,7 +43,7 @@ uint64_t registered_machine_id(struct txn *txn, const struct registration_view *
         stored.standing != STANDING_REMOVED && slice_equal(stored.serial, registration->serial)) {
         return stored.node_id;
     }
-    const struct codec_list members = rows_all(txn, TABLE_MEMBER, &member_codec);
+    const union list_of_member members = {.any = rows_all(txn, TABLE_MEMBER, &member_codec)};
     const struct member *machine = member_find_serial(&members, registration->serial);
     return machine == NULL ? 0 : machine->node_id;
 }

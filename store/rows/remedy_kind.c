@@ -7,6 +7,7 @@
 
 #include <assert.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 static const struct remedy_row rows[] = {
@@ -17,7 +18,7 @@ static const struct remedy_row rows[] = {
                         .delivers = true},
     [REMEDY_DELETE] = {REMEDY_ON_COPY, "delete", "Delete", "delete", "deleted", .destroys = true},
 };
-_Static_assert(sizeof rows / sizeof rows[0] == REMEDY_KIND_COUNT, "each kind has a row");
+_Static_assert(COUNT(rows) == REMEDY_KIND_COUNT, "each kind has a row");
 
 const struct remedy_row *remedy_row(uint64_t kind)
 {

@@ -5,6 +5,7 @@
  */
 #include "retention_row.h"
 
+#include "base/units.h"
 #include "record_store.h"
 #include "store/command.h"
 
@@ -77,10 +78,10 @@ uint64_t retention_row_days(const struct retention_row *row, enum retention_clas
 
 uint64_t retention_cutoff(uint64_t days, uint64_t now_ms)
 {
-    if (days == RETENTION_FOREVER || now_ms / RETENTION_DAY_MS < days) {
+    if (days == RETENTION_FOREVER || now_ms / DAY_MS < days) {
         return 0;
     }
-    return (now_ms - days * RETENTION_DAY_MS) / RETENTION_HOUR_MS * RETENTION_HOUR_MS;
+    return (now_ms - days * DAY_MS) / HOUR_MS * HOUR_MS;
 }
 
 void retention_row_note_time(struct retention_row *row, enum retention_class retention_class,

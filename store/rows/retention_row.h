@@ -6,6 +6,7 @@
 #ifndef STORE_RETENTION_ROW_H
 #define STORE_RETENTION_ROW_H
 
+#include "base/units.h"
 #include "record_retention.h"
 #include "store/retention_view.h"
 
@@ -35,8 +36,8 @@ void retention_row_note_time(struct retention_row *row, enum retention_class ret
 
 /* If the leader's clock has advanced by more than RETENTION_JUMP_MS since it was noted, records_expire deletes
  * nothing for its age for RETENTION_WAIT_MS. */
-#define RETENTION_JUMP_MS (7 * RETENTION_DAY_MS)
-#define RETENTION_WAIT_MS RETENTION_DAY_MS
+#define RETENTION_JUMP_MS (7 * DAY_MS)
+#define RETENTION_WAIT_MS DAY_MS
 
 /* Records before this time are too old: a full hour. 0 if none is, or while deleting waits. */
 uint64_t retention_row_cutoff(const struct retention_row *row, enum retention_class retention_class,

@@ -11,8 +11,6 @@
 #include "store/schema/export.h"
 #include "store/store.h"
 
-#define CALLS_MINUTE_MS 60000U
-
 /* False before cluster_init. */
 bool cluster_row_get(struct txn *txn, struct cluster_view *out);
 void cluster_row_put(struct txn *txn, const struct cluster_view *row);

@@ -12,6 +12,7 @@
 #include <openssl/evp.h>
 
 #include "archive_row.h"
+#include "base/array.h"
 #include "directory_row.h"
 #include "entry_row.h"
 #include "mailbox_row.h"
@@ -61,7 +62,7 @@ static size_t list_fields(struct sealed_rows *rows, struct slice *out[STORE_SEAL
     };
     struct credential_view *credentials = rows->credentials.items;
     size_t count = 0;
-    for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++) {
+    for (size_t i = 0; i < COUNT(fixed); i++) {
         if (fixed[i]->size > 0) {
             out[count++] = fixed[i];
         }
@@ -157,18 +158,17 @@ void sealed_rows_hash(struct txn *txn, const struct codec_list *all, uint8_t out
     EVP_MD_CTX_free(context);
 }
 
-void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint64_t key_epoch)
+void sealed_rows_replace(struct txn *txn, const union list_of_resealed *values, uint64_t key_epoch)
 {
     struct sealed_rows rows = {0};
     struct slice *fields[STORE_SEALED_MAX];
-    const struct resealed *items = values->items;
     if (!read_rows(txn, &rows)) {
         return;
     }
     size_t count = list_fields(&rows, fields);
     assert(count == values->count);
     for (size_t i = 0; i < count; i++) {
-        *fields[i] = items[i].sealed;
+        *fields[i] = values->items[i].sealed;
     }
     struct credential_view *credentials = rows.credentials.items;
     for (size_t i = 0; i < rows.credentials.count; i++) {

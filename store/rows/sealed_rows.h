@@ -17,6 +17,6 @@ void sealed_rows_hash(struct txn *txn, const struct codec_list *all, uint8_t out
 
 /* Put `values` (struct resealed), as many as there are and in their order, in place of them, as of the
  * key of this epoch. */
-void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint64_t key_epoch);
+void sealed_rows_replace(struct txn *txn, const union list_of_resealed *values, uint64_t key_epoch);
 
 #endif

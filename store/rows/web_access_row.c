@@ -30,26 +30,26 @@ static const struct codec_field tokens_fields[] = {
 };
 static const struct codec tokens_codec = CODEC(struct list_row, "api_tokens", tokens_fields);
 
-struct codec_list api_tokens_get(struct txn *txn)
+union list_of_api_token_view api_tokens_get(struct txn *txn)
 {
-    return list_get(txn, &tokens_codec);
+    return (union list_of_api_token_view){.any = list_get(txn, &tokens_codec)};
 }
 
-void api_tokens_put(struct txn *txn, struct codec_list tokens)
+void api_tokens_put(struct txn *txn, union list_of_api_token_view tokens)
 {
-    list_put(txn, &tokens_codec, tokens);
+    list_put(txn, &tokens_codec, tokens.any);
 }
 
 static const struct codec revoked_codec = CODEC(struct list_row, "revoked_tokens", tokens_fields);
 
-struct codec_list revoked_tokens_get(struct txn *txn)
+union list_of_api_token_view revoked_tokens_get(struct txn *txn)
 {
-    return list_get(txn, &revoked_codec);
+    return (union list_of_api_token_view){.any = list_get(txn, &revoked_codec)};
 }
 
-void revoked_tokens_put(struct txn *txn, struct codec_list tokens)
+void revoked_tokens_put(struct txn *txn, union list_of_api_token_view tokens)
 {
-    list_put(txn, &revoked_codec, tokens);
+    list_put(txn, &revoked_codec, tokens.any);
 }
 
 bool actor_is_former_admin(struct txn *txn, struct slice actor)
@@ -82,12 +82,12 @@ static const struct codec_field notes_fields[] = {
 };
 static const struct codec notes_codec = CODEC(struct list_row, "web_notes", notes_fields);
 
-struct codec_list web_notes_get(struct txn *txn)
+union list_of_web_note_view web_notes_get(struct txn *txn)
 {
-    return list_get(txn, &notes_codec);
+    return (union list_of_web_note_view){.any = list_get(txn, &notes_codec)};
 }
 
-void web_notes_put(struct txn *txn, struct codec_list notes)
+void web_notes_put(struct txn *txn, union list_of_web_note_view notes)
 {
-    list_put(txn, &notes_codec, notes);
+    list_put(txn, &notes_codec, notes.any);
 }

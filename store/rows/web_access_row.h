@@ -11,11 +11,10 @@
 
 struct proxy_enable;
 
-/* Of struct api_token_view. */
-struct codec_list api_tokens_get(struct txn *txn);
-void api_tokens_put(struct txn *txn, struct codec_list tokens);
-struct codec_list revoked_tokens_get(struct txn *txn);
-void revoked_tokens_put(struct txn *txn, struct codec_list tokens);
+union list_of_api_token_view api_tokens_get(struct txn *txn);
+void api_tokens_put(struct txn *txn, union list_of_api_token_view tokens);
+union list_of_api_token_view revoked_tokens_get(struct txn *txn);
+void revoked_tokens_put(struct txn *txn, union list_of_api_token_view tokens);
 
 /* `actor` did something that only an administrator may do. "operator eve" is a former one unless the user eve has that
  * role now. "uid 0" and "operator eve (directory)" never are, because the state does not hold their roles. */
@@ -26,7 +25,7 @@ bool proxy_row_get(struct txn *txn, struct proxy_enable *out);
 void proxy_row_put(struct txn *txn, const struct proxy_enable *row);
 
 /* Of struct web_note_view: at most one for each member. */
-struct codec_list web_notes_get(struct txn *txn);
-void web_notes_put(struct txn *txn, struct codec_list notes);
+union list_of_web_note_view web_notes_get(struct txn *txn);
+void web_notes_put(struct txn *txn, union list_of_web_note_view notes);
 
 #endif

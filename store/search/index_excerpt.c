@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/units.h"
 #include "search_stretch.h"
 #include "search_time.h"
 
@@ -15,8 +16,6 @@
 
 /* Entries of a segment, on average. Fewer are read from the runs as fast as a set is copied. */
 #define FREQUENT_MIN 256U
-
-#define HOUR_MS UINT64_C(3600000)
 
 /* The last piece of a word takes all that is left. */
 #define WORD_PIECES_MAX 8U

@@ -7,11 +7,10 @@
 
 #include <string.h>
 
+#include "base/units.h"
 #include "rows/record_store.h"
 #include "search_index.h"
 #include "summary_cache.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 /* In the key of a due row, below the class. Later times count as the last one. */
 #define DUE_BITS 52U

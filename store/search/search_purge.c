@@ -5,6 +5,7 @@
  */
 #include "search_purge.h"
 
+#include "base/units.h"
 #include "inventory.h"
 #include "search_index.h"
 
@@ -13,7 +14,7 @@
 /* A group is due once a quarter of it has expired, or an eighth as many records as the store has. */
 #define DUE_COUNT (UINT64_C(1) << (GROUP_BITS - 2))
 #define DUE_SHARE 8U
-#define DUE_AFTER_MS UINT64_C(86400000)
+#define DUE_AFTER_MS DAY_MS
 
 /* Groups that one look compares. */
 #define GROUPS_MAX 1024U

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "db/mix.h"
 #include "store/store.h"
 
@@ -457,7 +458,7 @@ static inline void skip_singles(struct column_reader *reader)
                                                COLUMN_STEPS_HIGH};
     const uint8_t *bytes[COLUMN_PART_COUNT];
     size_t end = SIZE_MAX;
-    for (size_t i = 0; i < sizeof aligned / sizeof aligned[0]; i++) {
+    for (size_t i = 0; i < COUNT(aligned); i++) {
         const struct part *part = &reader->parts[aligned[i]];
         bytes[aligned[i]] = part->at;
         end = size_left(part) < end ? size_left(part) : end;
@@ -480,7 +481,7 @@ static inline void skip_singles(struct column_reader *reader)
         value_size = shared + size;
         place = (place + step) % SEGMENT_SIZE;
     }
-    for (size_t i = 0; i < sizeof aligned / sizeof aligned[0]; i++) {
+    for (size_t i = 0; i < COUNT(aligned); i++) {
         reader->parts[aligned[i]].at += at;
     }
     reader->parts[COLUMN_SUFFIXES] = suffixes;

@@ -153,7 +153,8 @@ static void encode_batch(uint64_t first, struct buffer *out)
     const struct command command = {
         .type = COMMAND_RECORDS_PUT,
         .stamp = {.at_ms = BEGAN_MS, .actor = slice_of("muster-feed"), .origin = slice_of("local")},
-        .body.records_put = {.feed = slice_of("mail_logs"), .records = {puts, BATCH}},
+        .body.records_put = {.feed = slice_of("mail_logs"),
+                             .records = {.items = puts, .count = BATCH}},
     };
     encode(&command, out);
 }

@@ -100,7 +100,8 @@ static void encode_record(uint64_t number, struct buffer *out)
         .stamp = {.at_ms = 1700000000000 + number,
                   .actor = slice_of("muster-feed"),
                   .origin = slice_of("local")},
-        .body.records_put = {.feed = slice_of("mail_logs"), .records = {&record, 1}},
+        .body.records_put = {.feed = slice_of("mail_logs"),
+                             .records = {.items = &record, .count = 1}},
     };
     encode(&command, out);
 }

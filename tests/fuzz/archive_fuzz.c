@@ -40,7 +40,7 @@ static void fuzz_census(struct fuzz_input *input, struct arena *arena)
         "{\"key\":\"m-mail-2025.03\",\"doc_count\":2,\"last\":{\"value\":7.0}},"
         "{\"key\":\"m-web-2025.01-x\",\"doc_count\":1,\"last\":{\"value\":3}}]}}}";
     size_t size = strlen((const char *)text);
-    struct codec_list list;
+    union list_of_archive_month list;
     fuzz_patches(input, text, &size, sizeof text);
     fuzz_must(archive_answer_is_bounded((struct slice){text, size}), "a short answer is parsed");
     json_t *answer = json_read((struct slice){text, size});

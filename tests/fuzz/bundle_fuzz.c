@@ -146,7 +146,7 @@ static void go_on(struct fuzz_input *input, struct bundle *bundle)
 
 static void check_settled(const struct bundle *bundle, struct arena *arena)
 {
-    struct codec_list rejects;
+    union list_of_export_reject rejects;
     struct buffer out = {0};
     size_t rejected = 0;
     for (size_t i = 0; i < bundle->entity_count; i++) {

@@ -33,7 +33,7 @@ static bool check_form(struct slice bytes, struct arena *arena)
     struct buffer first = {0};
     struct buffer second = {0};
     struct command command;
-    struct codec_list leftovers;
+    union list_of_registration_leftover leftovers;
     fuzz_must(failed(store_leftovers_unpack(bytes, arena, &leftovers)) ||
                   leftovers.count <= STORE_LEFTOVERS_MAX,
               "unpacked leftovers fit a command");

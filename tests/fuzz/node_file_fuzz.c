@@ -75,7 +75,7 @@ static void make_contacts(const char *folder)
         {.node_id = 7},
     };
     uint32_t written = 0;
-    const struct codec_list list = {.items = members, .count = 3};
+    const union list_of_member list = {.items = members, .count = 3};
     fuzz_ok(damage_save_contacts(folder, &list, 1, &written));
 }
 

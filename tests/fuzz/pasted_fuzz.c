@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     pivot_find(text, &arena, &found);
     for (size_t i = 0; i < found.found.count; i++) {
-        check_found((const struct rpc_found *)found.found.items + i);
+        check_found(found.found.items + i);
     }
     fuzz_ok(codec_encode(&rpc_pivot_found_codec, CODEC_NAMES, &found, &out));
     struct pasted_document document;

@@ -9,7 +9,7 @@
 
 #include "fuzz_input.h"
 #include "protocol/methods.h"
-#include "protocol/relay.h"
+#include "protocol/schema/relay.h"
 #include "web/web_relay.h"
 
 #define DIGITS "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

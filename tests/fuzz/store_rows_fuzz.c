@@ -128,17 +128,17 @@ static void read_cluster(struct store *store, struct arena *arena)
     struct cluster_view cluster;
     struct key_rotation_view rotation;
     struct registration_view registration;
-    struct codec_list list;
+    union list_of_operator_view list;
     struct member member;
     uint8_t hash[STORE_HASH_SIZE];
     check(store_cluster(store, arena, &cluster));
     check(store_key_rotation(store, arena, &rotation));
     check(store_registration(store, arena, &registration));
-    check(store_members(store, arena, &list));
+    check(store_members(store, arena, &(union list_of_member){0}));
     check(store_member(store, arena, UINT64_C(0xA), &member));
-    check(store_join_tokens(store, arena, &list));
+    check(store_join_tokens(store, arena, &(union list_of_join_token_view){0}));
     check(store_operators(store, arena, &list));
-    check(store_sealed(store, arena, &list, hash));
+    check(store_sealed(store, arena, &list.any, hash));
 }
 
 static void read_cases(struct store *store, struct arena *arena)
@@ -148,9 +148,10 @@ static void read_cases(struct store *store, struct arena *arena)
     uint64_t id = 0;
     bool more;
     const struct case_filter filter = {.text = slice_of("a.example"), .count_max = PAGE};
-    struct status status = store_cases(store, arena, &filter, &list, &more);
+    union list_of_case_brief cases;
+    struct status status = store_cases(store, arena, &filter, &cases, &more);
     check(status);
-    fuzz_must(failed(status) || list.count <= PAGE, "a page is limited");
+    fuzz_must(failed(status) || cases.count <= PAGE, "a page is limited");
     check(store_case_holders(store, arena, &list));
     check(store_case_current(store, arena, slice_of("me"), &id));
     check(store_case_due(store, arena, 0, &id));

@@ -195,7 +195,7 @@ static struct command own_record(struct sim_proposal *proposal, unsigned at)
     }
     struct command command = record_command(number);
     static struct record_put record; /* The command borrows it until it is encoded. */
-    record = *(const struct record_put *)command.body.records_put.records.items;
+    record = *command.body.records_put.records.items;
     record.kind = RECORD_KIND;
     command.body.records_put.records.items = &record;
     return command;

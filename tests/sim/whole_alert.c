@@ -56,7 +56,7 @@ static void contain(struct site *site, uint64_t campaign)
 
 static void close_contained(struct site *site, uint64_t next_campaign, struct arena *arena)
 {
-    struct codec_list alerts = {0};
+    union list_of_alert_view alerts = {0};
     if (failed(store_alerts(site->node->store, arena, &alerts))) {
         return;
     }

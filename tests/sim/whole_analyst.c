@@ -68,7 +68,7 @@ static struct command command_of(const struct analyst *analyst, struct store *st
 {
     const struct whole_case *at = analyst->at;
     const struct slice request = request_of(analyst);
-    const struct codec_list one = {room, 1};
+    const union list_of_observable one = {.items = room, .count = 1};
     *room = (struct observable){slice_of("domain"), slice_of(whole_item(SIDE_HERE, analyst->item))};
     switch (analyst->deed) {
     case DEED_OPEN:

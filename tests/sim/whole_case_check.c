@@ -77,17 +77,15 @@ static json_t *string_of(struct slice text)
 /* In the shape of a casebook, so that one check serves both. */
 static json_t *content_of(const struct case_view *view)
 {
-    const struct case_observable *observables = view->observables.items;
-    const struct case_note_view *notes = view->notes.items;
     json_t *values = json_array();
     json_t *texts = json_array();
     for (size_t i = 0; i < view->observables.count; i++) {
-        json_t *value = string_of(observables[i].observable.value);
+        json_t *value = string_of(view->observables.items[i].observable.value);
         (void)json_array_append_new(values, json_pack("{s:o}", "value", value));
     }
     for (size_t i = 0; i < view->notes.count; i++) {
-        (void)json_array_append_new(texts,
-                                    json_pack("{s:o}", "text", string_of(notes[i].text.text)));
+        (void)json_array_append_new(
+            texts, json_pack("{s:o}", "text", string_of(view->notes.items[i].text.text)));
     }
     return json_pack("{s:o,s:o,s:s,s:o,s:o}", "title", string_of(view->title), "description",
                      string_of(view->description), "tlp", casebook_tlp(view->tlp), "observables",

@@ -74,7 +74,7 @@ static void propose_deletion(struct site *site, uint64_t mid, struct arena *aren
     qsort(records, revisions.count, sizeof *records, compare_sequences);
     message->first_sequence = records[0].sequence;
     const struct records_delete deletion = {.reason = DELETION_RECORDS_MAX,
-                                            .records = {records, revisions.count},
+                                            .records = {.items = records, .count = revisions.count},
                                             .message_count = 1,
                                             .oldest_ms = message->at_ms[PART_ARRIVAL],
                                             .newest_ms = message->at_ms[PART_ARRIVAL],

@@ -42,7 +42,7 @@ static void on_proposed(void *argument, struct status status, struct apply_outco
 static struct status propose(void *context, struct command *command)
 {
     struct submission *submission = context;
-    const struct codec_list *records = &command->body.records_put.records;
+    const union list_of_record_put *records = &command->body.records_put.records;
     struct record_put *puts = records->items;
     for (size_t i = 0; i < records->count; i++) {
         char id[RECORD_ID_SIZE];

@@ -44,7 +44,7 @@ static void check_held(struct sim_node *node, const struct key_reseal *reseal)
 {
     struct world *world = node->world;
     struct arena arena = {0};
-    struct codec_list members;
+    union list_of_member members;
     if (failed(store_members(node->store, &arena, &members))) {
         abort();
     }
@@ -131,12 +131,12 @@ bool key_is_settled(struct world *world, struct store *store)
     struct arena arena = {0};
     struct cluster_view cluster;
     struct key_rotation_view rotation;
-    struct codec_list members;
+    union list_of_member members;
     bool settled = !failed(store_cluster(store, &arena, &cluster)) && cluster.key_due.size == 0 &&
                    store_key_rotation(store, &arena, &rotation).code == STATUS_NOT_FOUND &&
                    !failed(store_members(store, &arena, &members));
     for (size_t i = 0; settled && i < members.count; i++) {
-        const struct member *member = (const struct member *)members.items + i;
+        const struct member *member = members.items + i;
         const struct site *site = site_of_member(world, member->node_id);
         settled =
             member->standing == STANDING_REMOVED ||

@@ -137,8 +137,8 @@ static void add_file(uint64_t file, struct arena *arena, struct message_record *
     struct slice digest = arena_copy(arena, slice_of(text));
     record->attachments.any = new_list(arena, 1, sizeof(struct message_attachment));
     record->observables.any = new_list(arena, 1, sizeof(struct record_observable));
-    ((struct message_attachment *)record->attachments.items)->sha256 = digest;
-    *(struct record_observable *)record->observables.items =
+    record->attachments.items->sha256 = digest;
+    *record->observables.items =
         (struct record_observable){.type = slice_of("sha256"), .value = digest};
 }
 
@@ -153,7 +153,7 @@ static struct message_record verdict_record(uint64_t file, struct arena *arena)
                                     .complete = true,
                                     .disposition = slice_of("finished"),
                                     .verdicts.any = new_list(arena, 1, sizeof(struct slice))};
-    *(struct slice *)record.verdicts.items = slice_of(FILE_VERDICT);
+    *record.verdicts.items = slice_of(FILE_VERDICT);
     add_file(file, arena, &record);
     return record;
 }
@@ -174,8 +174,8 @@ static void add_arrival(const struct whole_message *message, struct arena *arena
     record->outcomes.any =
         new_list(arena, message->recipient_count, sizeof(struct message_outcome));
     for (unsigned i = 0; i < message->recipient_count; i++) {
-        ((struct slice *)record->recipients.items)[i] = slice_of(recipients[i]);
-        ((struct message_outcome *)record->outcomes.items)[i] = (struct message_outcome){
+        record->recipients.items[i] = slice_of(recipients[i]);
+        record->outcomes.items[i] = (struct message_outcome){
             .rid = i, .recipient = slice_of(recipients[i]), .disposition = slice_of("pending")};
     }
 }
@@ -205,7 +205,7 @@ static struct message_record part_record(const struct whole *whole, struct whole
     }
     if (message->is_spam && (is_whole || part.kind == PART_VERDICT)) {
         record.verdicts.any = new_list(arena, 1, sizeof(struct slice));
-        *(struct slice *)record.verdicts.items = slice_of(SPAM_VERDICT);
+        *record.verdicts.items = slice_of(SPAM_VERDICT);
     }
     if (part.kind >= PART_RESULT && part.kind < PART_END) {
         record.outcomes.any = new_list(arena, 1, sizeof(struct message_outcome));
@@ -213,7 +213,7 @@ static struct message_record part_record(const struct whole *whole, struct whole
         record.disposition = slice_of(result_of(message, part.kind - PART_RESULT));
     }
     for (unsigned i = 0; is_whole && i < message->recipient_count; i++) {
-        set_result(message, i, (struct message_outcome *)record.outcomes.items + i);
+        set_result(message, i, record.outcomes.items + i);
     }
     if (part.kind >= PART_END) {
         record.finished = true;

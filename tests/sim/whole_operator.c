@@ -22,8 +22,8 @@ struct outlook {
     struct cluster_view cluster;
     struct registration_view registration;
     struct export_view export;
-    struct codec_list members;
-    struct codec_list credentials;
+    union list_of_member members;
+    union list_of_credential_view credentials;
     struct codec_list dead_letters;
 };
 

@@ -549,7 +549,8 @@ static void put_some(struct world *world, size_t count)
     }
     struct command put = {
         .type = COMMAND_RECORDS_PUT,
-        .body.records_put = {.feed = slice_of("mail_logs"), .records = {puts, count}},
+        .body.records_put = {.feed = slice_of("mail_logs"),
+                             .records = {.items = puts, .count = count}},
     };
     CHECK_U64(world_apply(world, put), REFUSAL_NONE);
     for (size_t i = 0; i < count; i++) {

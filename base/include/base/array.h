@@ -1,5 +1,6 @@
 /*
- * Searching and sorting arrays of texts and of numbers. An empty array may be NULL.
+ * The length of an array, and searching and sorting arrays of texts and of numbers.
+ * An empty array may be NULL.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,6 +9,9 @@
 
 #include "base/number.h"
 #include "base/text.h"
+
+/* The number of items. The compiler refuses a pointer (-Wsizeof-pointer-div). */
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static inline bool slices_have(const struct slice *items, size_t count, struct slice text)
 {

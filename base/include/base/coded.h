@@ -48,9 +48,9 @@ extern const struct codec coded_value_codec;
 
 /* Zero-initialised says nothing. */
 struct coded {
-    struct slice code;        /* Empty if there is only the text. */
-    struct codec_list values; /* coded_value */
-    struct slice text;        /* In English, with times in UTC. What helps follows a newline. */
+    struct slice code; /* Empty if there is only the text. */
+    union list_of_coded_value values;
+    struct slice text; /* In English, with times in UTC. What helps follows a newline. */
 };
 CODEC_LIST_OF(list_of_coded, struct coded);
 extern const struct codec coded_codec;

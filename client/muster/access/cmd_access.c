@@ -5,11 +5,12 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/access_messages.h"
 #include "protocol/csv.h"
 #include "protocol/methods.h"
+#include "protocol/schema/access.h"
 
 #define LIMIT_DEFAULT 100U
 #define LIMIT_MAX 100000U
@@ -48,7 +49,7 @@ static void describe_gap(struct cli *cli, const struct rpc_access_gap *gap, char
 }
 
 /* The exit code: 4 if asking again could bring more, 7 for other gaps. */
-static int print_gaps(struct cli *cli, const struct codec_list *list)
+static int print_gaps(struct cli *cli, const union list_of_rpc_access_gap *list)
 {
     const struct rpc_access_gap *gaps = list->items;
     int exit_code = list->count > 0 ? CLI_EXIT_WARNING : 0;
@@ -66,7 +67,7 @@ static int print_gaps(struct cli *cli, const struct codec_list *list)
 }
 
 /* Pages repeat what concerns a whole node. */
-static void add_gaps(struct codec_list *list, const struct codec_list *more)
+static void add_gaps(union list_of_rpc_access_gap *list, const union list_of_rpc_access_gap *more)
 {
     struct rpc_access_gap *gaps = list->items;
     const struct rpc_access_gap *added = more->items;
@@ -90,7 +91,7 @@ static int read_pages(struct cli *cli, struct rpc_access_query *query, size_t li
     /* The last page may exceed its limit by entries of the same moment. */
     struct rpc_access *entries =
         arena_try_alloc(&cli->arena, limit + RPC_LIST_MAX, sizeof *entries);
-    out->entries = (struct codec_list){.items = entries};
+    out->entries = (union list_of_rpc_access){.items = entries};
     if (entries == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the access log"));
     }
@@ -103,7 +104,7 @@ static int read_pages(struct cli *cli, struct rpc_access_query *query, size_t li
             return exit_code;
         }
         for (size_t i = 0; i < page.entries.count; i++) {
-            entries[out->entries.count++] = ((const struct rpc_access *)page.entries.items)[i];
+            entries[out->entries.count++] = page.entries.items[i];
         }
         add_gaps(&out->gaps, &page.gaps);
         query->before = page.next;
@@ -119,7 +120,7 @@ static const struct column columns[] = {
     {"METHOD", "method", COLUMN_TEXT},  {"SINCE", "since_ms", COLUMN_TIME},
     {"UNTIL", "until_ms", COLUMN_TIME},
 };
-#define COLUMN_COUNT_ALL (sizeof columns / sizeof columns[0])
+#define COLUMN_COUNT_ALL COUNT(columns)
 #define COLUMN_COUNT_SCREEN 6
 
 /* The further pages of a CSV file. */
@@ -132,7 +133,8 @@ static int print_rest(struct cli *cli, struct rpc_access_query *query, struct rp
             (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
             return exit_code;
         }
-        exit_code = output_csv_rows(&rpc_access_codec, &found->entries, columns, COLUMN_COUNT_ALL);
+        exit_code =
+            output_csv_rows(&rpc_access_codec, &found->entries.any, columns, COLUMN_COUNT_ALL);
     }
     return exit_code;
 }
@@ -144,7 +146,7 @@ static int print_entries(struct cli *cli, struct rpc_access_query *query, size_t
         .gaps.items = arena_alloc(&cli->arena, RPC_LIST_MAX, sizeof(struct rpc_access_gap))};
     int exit_code = read_pages(cli, query, limit, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_accesses_codec, &found, &exit_code)) {
-        exit_code = output_list(cli, &rpc_access_codec, &found.entries, columns,
+        exit_code = output_list(cli, &rpc_access_codec, &found.entries.any, columns,
                                 cli->csv || cli->wide ? COLUMN_COUNT_ALL : COLUMN_COUNT_SCREEN,
                                 "No matching entries in the access log.");
     }

@@ -5,10 +5,11 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 
 /* Standard output has the token alone, so that it can be redirected into a file. */
 static int run_create(struct cli *cli)
@@ -45,8 +46,8 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_api_tokens *tokens = result;
     (void)compact;
-    return output_list(cli, &rpc_api_token_codec, &tokens->tokens, columns,
-                       sizeof columns / sizeof columns[0], "There are no API tokens.");
+    return output_list(cli, &rpc_api_token_codec, &tokens->tokens.any, columns, COUNT(columns),
+                       "There are no API tokens.");
 }
 
 static int run_list(struct cli *cli)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/answer_words.h"
@@ -36,12 +37,12 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
         out->next = page.next;
         out->freshness = page.freshness;
     } while (query->limit > 0 && out->next != 0);
-    out->lines = (struct codec_list){.items = rows, .count = count};
+    out->lines = (union list_of_rpc_audit_line){.items = rows, .count = count};
     return 0;
 }
 
 /* CSV has command and target as they are stored; the screen has a sentence for the target. */
-static int show_audit(struct cli *cli, struct codec_list *lines, bool continues)
+static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool continues)
 {
     static const struct column screen[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
@@ -68,10 +69,10 @@ static int show_audit(struct cli *cli, struct codec_list *lines, bool continues)
         }
     }
     if (continues) {
-        return output_csv_rows(&rpc_audit_line_codec, lines, csv, sizeof csv / sizeof csv[0]);
+        return output_csv_rows(&rpc_audit_line_codec, &lines->any, csv, COUNT(csv));
     }
-    return output_list(cli, &rpc_audit_line_codec, lines, cli->csv ? csv : screen,
-                       sizeof csv / sizeof csv[0], "No matching entries in the audit log.");
+    return output_list(cli, &rpc_audit_line_codec, &lines->any, cli->csv ? csv : screen, COUNT(csv),
+                       "No matching entries in the audit log.");
 }
 
 /* Every line, in the memory of one page. */

@@ -5,11 +5,12 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
-#include "protocol/directory_messages.h"
 #include "protocol/methods.h"
+#include "protocol/schema/directory.h"
 
 static int show_directory(struct cli *cli, const void *result, bool compact)
 {
@@ -33,7 +34,7 @@ static int show_directory(struct cli *cli, const void *result, bool compact)
         return 0;
     }
     const int exit_code = output_facts(cli, &rpc_directory_settings_codec, &directory->settings,
-                                       columns, sizeof columns / sizeof columns[0]);
+                                       columns, COUNT(columns));
     if (directory->error.size > 0) {
         (void)printf("This node's last attempt failed: %s\n",
                      output_safe(&cli->arena, directory->error));

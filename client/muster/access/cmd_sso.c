@@ -5,10 +5,11 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 
 /* Standard output has the secret alone, so that it can be redirected into a file. */
 static int run_enable(struct cli *cli)
@@ -47,8 +48,7 @@ static int show_proxy(struct cli *cli, const void *result, bool compact)
         return 0;
     }
     (void)printf("A reverse proxy is enabled.\n");
-    return output_facts(cli, &rpc_proxy_groups_codec, &proxy->groups, columns,
-                        sizeof columns / sizeof columns[0]);
+    return output_facts(cli, &rpc_proxy_groups_codec, &proxy->groups, columns, COUNT(columns));
 }
 
 static int run_status(struct cli *cli)

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/file.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
@@ -16,7 +17,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/web_messages.h"
+#include "protocol/schema/web.h"
 
 #define PATH_SIZE 4096
 
@@ -133,7 +134,6 @@ static void print_coded(struct cli *cli, const char *lead, const struct coded *c
 
 static void print_grants(struct cli *cli, const struct rpc_grants *found)
 {
-    const struct coded *warnings = found->warnings.items;
     (void)fflush(stdout);
     if (found->grants.count > 0) {
         (void)fprintf(stderr, "%s has created these, and may have kept them. They still work:\n",
@@ -143,7 +143,7 @@ static void print_grants(struct cli *cli, const struct rpc_grants *found)
         print_coded(cli, "  - ", &found->grants.items[i].coded);
     }
     for (size_t i = 0; i < found->warnings.count; i++) {
-        print_coded(cli, "warning: ", &warnings[i]);
+        print_coded(cli, "warning: ", &found->warnings.items[i]);
     }
 }
 
@@ -194,8 +194,7 @@ static int show_operators(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_operators *operators = result;
     (void)compact;
-    return output_list(cli, &rpc_operator_codec, &operators->operators, columns,
-                       sizeof(columns) / sizeof(columns[0]),
+    return output_list(cli, &rpc_operator_codec, &operators->operators.any, columns, COUNT(columns),
                        "There are no users; root on a node has full access.");
 }
 

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/number.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "snapshot_folder.h"
 
 /* With one more piece, this usually fits one part. */

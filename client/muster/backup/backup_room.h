@@ -12,7 +12,7 @@
 #ifndef BACKUP_ROOM_H
 #define BACKUP_ROOM_H
 
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 /* Zero-initialised, it lets a disk be filled. */
 struct backup_room {

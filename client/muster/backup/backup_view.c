@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 
 int backup_view_header(struct cli *cli, const struct snapshot_header *header)
@@ -32,7 +33,7 @@ int backup_view_header(struct cli *cli, const struct snapshot_header *header)
     if (output_json(cli, &snapshot_header_codec, header, &exit_code)) {
         return exit_code;
     }
-    size_t count = sizeof(columns) / sizeof(columns[0]) - (header->pieces == 0);
+    size_t count = COUNT(columns) - (header->pieces == 0);
     /* A cluster that has never exported a record does not use the export. */
     if (header->pending == header->produced) {
         output_hide(cli, "pending", columns, &count);

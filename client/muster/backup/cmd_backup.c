@@ -9,17 +9,18 @@
 #include <stdio.h>
 
 #include "backup_view.h"
+#include "base/units.h"
 #include "cli/cmd.h"
 #include "cluster/cmd_cluster_recover.h"
 #include "cluster/cmd_cluster_resume.h"
 #include "night_folder.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "snapshot_folder.h"
 #include "snapshot_proof.h"
 
 #define CHECK_PATIENCE_MS                                                                          \
-    3600000U /* A node reads a backup of an older format whole before it answers. */
+    HOUR_MS /* A node reads a backup of an older format whole before it answers. */
 
 /* ---- status ---- */
 

@@ -20,12 +20,13 @@
 #include "backup_file.h"
 #include "base/file.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
 #include "kept_backups.h"
 #include "night_copy.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "snapshot_folder.h"
 
 #define DESTINATION                                                                                \
@@ -35,7 +36,6 @@
 #define STEM_SIZE 200
 #define NAME_SIZE (STEM_SIZE + 32)
 #define MARK_SIZE ((size_t)2 * PATH_MAX)
-#define DAY_MS UINT64_C(86400000)
 
 bool snapshot_copy_is_destination(const char *text)
 {

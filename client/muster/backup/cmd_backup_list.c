@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -19,14 +20,14 @@ static int show(struct cli *cli, const struct rpc_kept_backups *kept, const char
         {"FILE", "name", COLUMN_TEXT},     {"COPIED TO", "copied_to", COLUMN_TEXT},
         {"FOLDER", "folder", COLUMN_TEXT}, {"SAVED BY", "node", COLUMN_TEXT},
     };
-    size_t count = sizeof columns / sizeof columns[0];
+    size_t count = COUNT(columns);
     int exit_code = 0;
     if (output_json(cli, &rpc_kept_backups_codec, kept, &exit_code)) {
         return exit_code;
     }
     output_hide(cli, "folder", columns, &count);
     output_hide(cli, cli->argument_count > 0 ? "host" : "node", columns, &count);
-    return output_list(cli, &rpc_kept_backup_codec, &kept->backups, columns, count, otherwise);
+    return output_list(cli, &rpc_kept_backup_codec, &kept->backups.any, columns, count, otherwise);
 }
 
 static int list_folder(struct cli *cli, const char *folder)
@@ -44,7 +45,8 @@ static void note_omissions(struct cli *cli, const struct rpc_member *member)
     if (member->host.kept.left_out > 0) {
         (void)fprintf(stderr, "%s keeps %llu older ones. There, run: muster backup list FOLDER\n",
                       name, (unsigned long long)member->host.kept.left_out);
-    } else if (member->host.kept.backups.count == 0 && !slice_is(member->standing, "removed")) {
+    } else if (member->host.kept.backups.count == 0 &&
+               !slice_is(member->standing, NODE_STANDING_REMOVED)) {
         (void)fprintf(stderr, "%s has reported no backups.\n", name);
     }
 }
@@ -64,7 +66,7 @@ static int list_members(struct cli *cli)
     for (size_t i = 0; i < status.members.count; i++) {
         const struct rpc_kept_backups *kept = &members[i].host.kept;
         for (size_t j = 0; j < kept->backups.count; j++) {
-            rows[all.backups.count++] = ((const struct rpc_kept_backup *)kept->backups.items)[j];
+            rows[all.backups.count++] = kept->backups.items[j];
         }
         all.left_out += kept->left_out;
     }

@@ -11,10 +11,11 @@
 #include <stdlib.h>
 
 #include "base/number.h"
+#include "base/units.h"
 #include "copy_ledger_file.h"
 
 /* A destination is a former one when it lacks eight days of the copies that went elsewhere. */
-#define FORMER_MS (8 * UINT64_C(86400000))
+#define FORMER_MS (8 * DAY_MS)
 
 static int order_by_age(const void *left, const void *right)
 {

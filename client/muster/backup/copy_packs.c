@@ -15,9 +15,9 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/units.h"
 
 #define WEEK_TURNS 7U
-#define HOUR_MS UINT64_C(3600000)
 /* Half a day less than a week, because the hour of the nightly backup varies. */
 #define UNREAD_MAX_MS (156 * HOUR_MS)
 /* No pack is written larger than 32 MiB and one piece. */

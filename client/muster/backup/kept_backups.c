@@ -78,7 +78,8 @@ static int order_by_age(const void *left, const void *right)
     return order != 0 ? order : slice_compare(one->name, other->name);
 }
 
-struct status kept_backups_list(const char *folder, struct arena *arena, struct codec_list *out)
+struct status kept_backups_list(const char *folder, struct arena *arena,
+                                union list_of_rpc_kept_backup *out)
 {
     char absolute[PATH_MAX];
     struct codec_list entries = {0};
@@ -102,7 +103,7 @@ struct status kept_backups_list(const char *folder, struct arena *arena, struct 
         rows[entries.count + i] = describe_copy((const struct kept_copy *)copies.items + i, arena);
     }
     qsort(rows, count, sizeof *rows, order_by_age);
-    *out = (struct codec_list){rows, count};
+    *out = (union list_of_rpc_kept_backup){.items = rows, .count = count};
     return OK;
 }
 
@@ -113,7 +114,7 @@ static void shorten(struct rpc_kept_backups *kept)
     size_t *count = &kept->backups.count;
     kept->left_out = number_minus(*count, RPC_HOST_BACKUPS_MAX);
     for (size_t i = *count; i-- > 0 && *count > RPC_HOST_BACKUPS_MAX;) {
-        if (!slice_is(rows[i].state, "damaged")) {
+        if (!slice_is(rows[i].state, KEPT_STATE_DAMAGED)) {
             --*count;
             memmove(&rows[i], &rows[i + 1], (*count - i) * sizeof *rows);
         }

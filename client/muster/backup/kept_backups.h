@@ -10,7 +10,7 @@
 
 /* `out` gets struct rpc_kept_backup, the newest first. They live in the arena. */
 MUST_USE struct status kept_backups_list(const char *folder, struct arena *arena,
-                                         struct codec_list *out);
+                                         union list_of_rpc_kept_backup *out);
 
 /* Tell the node of them, for the web interface. Nothing depends on that, so a failure is ignored. */
 void kept_backups_report(struct cli *cli, const char *folder);

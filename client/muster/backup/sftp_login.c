@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/program.h"
 #include "base/text.h"
 
@@ -58,8 +59,7 @@ static struct status provide_key(void)
 {
     const char *const files[] = {key_path, SFTP_KEYS "/key.pub", KNOWN_HOSTS};
     struct status status = access(key_path, F_OK) == 0 ? OK : make_key();
-    for (size_t i = 0; geteuid() == 0 && !failed(status) && i < sizeof files / sizeof files[0];
-         i++) {
+    for (size_t i = 0; geteuid() == 0 && !failed(status) && i < COUNT(files); i++) {
         status = hand_over(files[i]);
     }
     return status;

@@ -9,7 +9,7 @@
 #include "backup_room.h"
 #include "cli/cli.h"
 #include "piece_index.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 struct snapshot_target {
     /* An empty file. */

@@ -9,7 +9,7 @@
 #define SNAPSHOT_PROOF_H
 
 #include "backup_file.h"
-#include "protocol/resume_messages.h"
+#include "protocol/schema/resume.h"
 
 /* Try the key on the header. */
 MUST_USE struct status snapshot_proof_key(const struct backup_file *file, struct slice key);

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "cli_manual.h"
 #include "cli_notes.h"
@@ -55,7 +56,7 @@ static const struct explanation explanations[] = {
 
 static const struct explanation *explanation_of(uint64_t code)
 {
-    const size_t count = sizeof(explanations) / sizeof(explanations[0]);
+    const size_t count = COUNT(explanations);
     for (size_t i = 0; i < count; i++) {
         if ((uint64_t)explanations[i].error == code) {
             return &explanations[i];

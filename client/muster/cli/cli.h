@@ -115,7 +115,7 @@ struct cli {
     bool terminal; /* stdout is one. */
     bool colours;
     /* Of all answers so far, in `values_arena`: see cli_notes.h. */
-    struct codec_list notes;
+    union list_of_rpc_note notes;
     bool lacks_archive;
     bool lacks_rows;               /* See cli_notes_more(). */
     struct connection *connection; /* NULL until the first call. */

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli.h"
 
 #define WORDS_SIZE 64
@@ -20,7 +21,7 @@ static const char *const synonyms[][2] = {
 
 const char *cli_alias_synonym(const char *word)
 {
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+    for (size_t i = 0; i < COUNT(synonyms); i++) {
         if (strcmp(word, synonyms[i][0]) == 0) {
             return synonyms[i][1];
         }

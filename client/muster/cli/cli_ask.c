@@ -18,6 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -102,7 +103,7 @@ static bool read_span_s(const char *text, uint64_t *out)
     if (!scan_number(&rest, UINT64_MAX, &number)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+    for (size_t i = 0; i < COUNT(units); i++) {
         if (slice_is(rest, units[i].unit)) {
             *out = number * units[i].seconds;
             return number <= SPAN_MAX_S / units[i].seconds;
@@ -126,7 +127,7 @@ bool cli_span_s(const struct cli *cli, const char *option, uint64_t otherwise, u
 static bool read_local_ms(const char *text, bool to_its_end, uint64_t *out)
 {
     static const char *const formats[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S"};
-    for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
+    for (size_t i = 0; i < COUNT(formats); i++) {
         struct tm tm = {.tm_isdst = -1};
         const char *rest = strptime(text, formats[i], &tm);
         if (rest == NULL || rest[0] != '\0') {

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "cli.h"
 #include "cmd.h"
 
@@ -79,7 +80,7 @@ static const struct cli_command *const tables[] = {
 
 const struct cli_command *cli_command_at(size_t index)
 {
-    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+    for (size_t i = 0; i < COUNT(tables); i++) {
         size_t count = 0;
         while (tables[i][count].words != NULL) {
             count++;

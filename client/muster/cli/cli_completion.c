@@ -12,13 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli_aliases.h"
 #include "protocol/methods.h"
 #include "protocol/search_terms.h"
 
 #define ASK_MS 2000 /* A person waits at the keyboard. */
 #define PLACE_SIZE 128
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 #define TEXT_KEYS "since until" SEARCH_TEXT_KEYS
 #define REGIONS "AMERICAS EUROPE APJC"
@@ -96,11 +96,13 @@ static struct slice name_at(enum rpc_method method, const void *items, size_t i)
 {
     if (method == RPC_CLUSTER_MEMBERS) {
         const struct rpc_member *member = (const struct rpc_member *)items + i;
-        return slice_equal(member->standing, slice_of("removed")) ? slice_of("") : member->name;
+        return slice_equal(member->standing, slice_of(NODE_STANDING_REMOVED)) ? slice_of("")
+                                                                              : member->name;
     }
     if (method == RPC_CLUSTER_TOKEN_LIST) {
         const struct rpc_token *token = (const struct rpc_token *)items + i;
-        return slice_equal(token->state, slice_of("usable")) ? token->token_id : slice_of("");
+        return slice_equal(token->state, slice_of(JOIN_TOKEN_STATE_USABLE)) ? token->token_id
+                                                                            : slice_of("");
     }
     return method == RPC_OPERATOR_LIST ? ((const struct rpc_operator *)items)[i].name
                                        : ((const struct rpc_credential *)items)[i].name;

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli.h"
 
 #define LINE_WIDTH 79
@@ -78,7 +79,7 @@ static const struct group {
     {REPAIR, "digest", NULL},
 };
 
-#define GROUP_COUNT (sizeof(groups) / sizeof(groups[0]))
+#define GROUP_COUNT COUNT(groups)
 
 bool cli_help_group_at(size_t index, struct cli_help_group *out)
 {
@@ -228,7 +229,7 @@ static void guess_by_spelling(const char *words, const char *typed, char out[CLI
 
 void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE])
 {
-    for (size_t i = 0; words[0] == '\0' && i < sizeof meanings / sizeof meanings[0]; i++) {
+    for (size_t i = 0; words[0] == '\0' && i < COUNT(meanings); i++) {
         if (strcmp(typed, meanings[i][0]) == 0) {
             (void)snprintf(out, CLI_HELP_WORD_SIZE, "%s", meanings[i][1]);
             return;

@@ -64,7 +64,8 @@ int cli_notes_end(struct cli *cli, int exit_code)
             continue;
         }
         struct buffer row = {0};
-        if (cli->csv && note_list_csv((struct codec_list){&notes[i], 1}, &row)) {
+        if (cli->csv &&
+            note_list_csv((union list_of_rpc_note){.items = &notes[i], .count = 1}, &row)) {
             (void)fwrite(row.data, 1, row.size, stdout);
         }
         buffer_release(&row);

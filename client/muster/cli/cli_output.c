@@ -16,16 +16,14 @@
 #include <wchar.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "cli_terms.h"
 #include "client/json_view.h"
 #include "protocol/csv.h"
 
 #define COLUMNS_MAX 16
-#define SECOND_MS UINT64_C(1000)
-#define MINUTE_MS UINT64_C(60000)
-#define HOUR_MS UINT64_C(3600000)
-#define DAY_MS UINT64_C(86400000)
 
 /* ---- Values as text ---- */
 
@@ -52,7 +50,7 @@ const char *output_span(uint64_t span_ms, char out[OUTPUT_TEXT_SIZE])
         {UINT64_MAX, DAY_MS, "d"},
     };
     (void)snprintf(out, OUTPUT_TEXT_SIZE, "never");
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (span_ms < rows[i].below_ms) {
             (void)snprintf(out, OUTPUT_TEXT_SIZE, "%llu %s",
                            (unsigned long long)(span_ms / rows[i].unit_ms), rows[i].unit);
@@ -102,7 +100,7 @@ const char *output_size(uint64_t size, char out[OUTPUT_TEXT_SIZE])
     static const char *const units[] = {"B", "KiB", "MiB", "GiB", "TiB"};
     size_t unit = 0;
     double scaled = (double)size;
-    while (scaled >= 1024 && unit + 1 < sizeof(units) / sizeof(units[0])) {
+    while (scaled >= 1024 && unit + 1 < COUNT(units)) {
         scaled /= 1024;
         unit++;
     }
@@ -409,7 +407,7 @@ static void fit(const struct codec *codec, const struct codec_list *list, struct
         fitting->widths[i] = column_width(codec, list, &fitting->columns[i]);
         width += fitting->widths[i] + 1;
     }
-    for (size_t k = 0; k < sizeof(spare) / sizeof(spare[0]) && width > room; k++) {
+    for (size_t k = 0; k < COUNT(spare) && width > room; k++) {
         width -= leave_out(fitting, spare[k]);
     }
     for (size_t i = find_widest(codec, fitting); width > room && i != 0;

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
@@ -70,7 +71,7 @@ static struct slice actor_name(struct slice actor)
 
 struct slice terms_on_screen(const char *field, struct slice value)
 {
-    for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
+    for (size_t i = 0; i < COUNT(values); i++) {
         if (strcmp(values[i].field, field) == 0 && slice_equal(value, slice_of(values[i].value))) {
             return slice_of(values[i].shown);
         }
@@ -107,7 +108,7 @@ struct slice terms_result(const struct cli *cli, const struct message_record *re
 
 const char *terms_csv_title(const char *title, const char *field)
 {
-    for (size_t i = 0; i < sizeof titles / sizeof titles[0]; i++) {
+    for (size_t i = 0; i < COUNT(titles); i++) {
         if (strcmp(titles[i].field, field) == 0 && strcmp(titles[i].title, title) == 0) {
             return titles[i].csv_title;
         }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli_completion.h"
 #include "cmd.h"
 
@@ -44,7 +45,7 @@ static bool print_script(FILE *out, const char *shell)
         const char *shell;
         const char *script;
     } rows[] = {{"bash", bash}, {"zsh", zsh}, {"fish", fish}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcmp(rows[i].shell, shell) == 0) {
             (void)fputs(rows[i].script, out);
             return true;

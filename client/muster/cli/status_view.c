@@ -15,15 +15,14 @@
 
 bool status_view_is_removed(const struct rpc_member *member)
 {
-    return slice_is(member->standing, "removed");
+    return slice_is(member->standing, NODE_STANDING_REMOVED);
 }
 
-size_t status_view_count_members(const struct codec_list *members)
+size_t status_view_count_members(const union list_of_rpc_member *members)
 {
-    const struct rpc_member *items = members->items;
     size_t count = 0;
     for (size_t i = 0; i < members->count; i++) {
-        count += !status_view_is_removed(&items[i]);
+        count += !status_view_is_removed(&members->items[i]);
     }
     return count;
 }
@@ -35,7 +34,7 @@ bool status_view_has_state(const struct rpc_cluster_status *status)
 
 bool status_view_is_suspended(const struct rpc_cluster_status *status)
 {
-    return !status_view_has_state(status) || slice_is(status->export.state, "suspended");
+    return !status_view_has_state(status) || slice_is(status->export.state, EXPORT_STATE_SUSPENDED);
 }
 
 bool status_view_is_from_leader(const struct rpc_cluster_status *status)
@@ -43,7 +42,8 @@ bool status_view_is_from_leader(const struct rpc_cluster_status *status)
     return !status->freshness.stale || slice_equal(status->leader, status->node_name);
 }
 
-struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster_status *status)
+union list_of_rpc_problem status_view_problems(struct cli *cli,
+                                               const struct rpc_cluster_status *status)
 {
     const struct rpc_problem *all = status->problems.items;
     struct rpc_problem *shown = arena_alloc(&cli->arena, status->problems.count, sizeof *shown);
@@ -53,7 +53,7 @@ struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster
             shown[count++] = all[i];
         }
     }
-    return (struct codec_list){shown, count};
+    return (union list_of_rpc_problem){.items = shown, .count = count};
 }
 
 static void print_problem(struct cli *cli, const struct rpc_problem *problem, enum colour colour,
@@ -72,15 +72,14 @@ static void print_problem(struct cli *cli, const struct rpc_problem *problem, en
     cli_wrap_end(&wrap, 2);
 }
 
-void status_view_print_problems(struct cli *cli, const struct codec_list *problems)
+void status_view_print_problems(struct cli *cli, const union list_of_rpc_problem *problems)
 {
-    const struct rpc_problem *items = problems->items;
     for (size_t i = 0; i < problems->count; i++) {
-        print_problem(cli, &items[i], COLOUR_BAD, "!");
+        print_problem(cli, &problems->items[i], COLOUR_BAD, "!");
     }
 }
 
-void status_view_print_by_severity(struct cli *cli, const struct codec_list *problems)
+void status_view_print_by_severity(struct cli *cli, const union list_of_rpc_problem *problems)
 {
     const struct rpc_problem *items = problems->items;
     for (size_t i = 0; i < problems->count; i++) {

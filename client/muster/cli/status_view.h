@@ -11,7 +11,8 @@
 #define STATUS_VIEW_TITLE_WIDTH 14 /* The left column of `muster status`. */
 
 bool status_view_is_removed(const struct rpc_member *member);
-size_t status_view_count_members(const struct codec_list *members); /* Without the removed ones. */
+size_t
+status_view_count_members(const union list_of_rpc_member *members); /* Without the removed ones. */
 
 /* How much the node that answered knows; the rest of its status is zero, and must not be shown. Only a
  * leader hears the other members. A suspended node knows nothing of leader, quorum, log and cloud. If it
@@ -21,10 +22,11 @@ bool status_view_is_suspended(const struct rpc_cluster_status *status);
 bool status_view_has_state(const struct rpc_cluster_status *status);
 
 /* The problems that are not shown as alerts instead. */
-struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster_status *status);
+union list_of_rpc_problem status_view_problems(struct cli *cli,
+                                               const struct rpc_cluster_status *status);
 
 /* Each struct rpc_problem with its remedy: all alike, or the failures before the warnings. */
-void status_view_print_problems(struct cli *cli, const struct codec_list *problems);
-void status_view_print_by_severity(struct cli *cli, const struct codec_list *problems);
+void status_view_print_problems(struct cli *cli, const union list_of_rpc_problem *problems);
+void status_view_print_by_severity(struct cli *cli, const union list_of_rpc_problem *problems);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
@@ -32,7 +33,8 @@ void cloud_lines_registration(struct cli *cli, const struct rpc_registration *re
     if (registration->region.size > 0) {
         (void)printf(", region %s", output_safe(&cli->arena, registration->region));
     }
-    if (slice_is(registration->verified, "gone") && registration->appliance.size > 0) {
+    if (slice_is(registration->verified, REGISTRATION_PROOF_GONE) &&
+        registration->appliance.size > 0) {
         (void)printf(", not registered: %s was deregistered\n",
                      output_safe(&cli->arena, registration->appliance));
         return;
@@ -77,7 +79,8 @@ void cloud_lines_balance(const struct rpc_export *export)
         (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
         (void)printf(" + %s discarded", output_count(export->discarded, dead));
     }
-    if (export->not_selected > 0 || (export->only.size > 0 && !slice_is(export->enabled, "no"))) {
+    if (export->not_selected > 0 ||
+        (export->only.size > 0 && !slice_is(export->enabled, EXPORT_ENABLED_NO))) {
         (void)printf(" + %s not selected", output_count(export->not_selected, dead));
     }
 }
@@ -89,7 +92,7 @@ static struct slice name_sent(struct slice word)
         {"cases", "cases and their notes"},      {"verdicts", "automatic lookups"},
         {"lookups", "lookups on request"},       {"relay", "the relay's answers"},
     };
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (slice_is(word, names[i][0])) {
             return slice_of(names[i][1]);
         }
@@ -114,7 +117,8 @@ void cloud_lines_export(struct cli *cli, const struct rpc_export *export, bool p
     char room[OUTPUT_TEXT_SIZE];
     enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
     output_print_coloured(cli, colour, terms_on_screen("state", export->state));
-    bool runs = slice_is(export->state, "idle") || slice_is(export->state, "sending");
+    bool runs =
+        slice_is(export->state, EXPORT_STATE_IDLE) || slice_is(export->state, EXPORT_STATE_SENDING);
     if (runs && export->exporter.size > 0) {
         (void)printf(" on %s", output_safe(&cli->arena, export->exporter));
     }

@@ -8,8 +8,8 @@
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/cloud_check.h"
 #include "protocol/methods.h"
+#include "protocol/schema/cloud_check.h"
 
 #define POLL_MS 200
 #define REMEDY "`muster cloud clean` removes it."
@@ -41,7 +41,7 @@ static int run_probe(struct cli *cli, const char *mode, struct rpc_probe *out)
     return 0;
 }
 
-static void move_details_to_stderr(struct cli *cli, const struct codec_list *list)
+static void move_details_to_stderr(struct cli *cli, const union list_of_rpc_probe_row *list)
 {
     struct rpc_probe_row *rows = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -55,10 +55,9 @@ static void move_details_to_stderr(struct cli *cli, const struct codec_list *lis
 
 static size_t count_calls(const struct rpc_probe *probe, const char *outcome)
 {
-    const struct rpc_probe_row *rows = probe->calls.items;
     size_t count = 0;
     for (size_t i = 0; i < probe->calls.count; i++) {
-        count += slice_equal(rows[i].outcome, slice_of(outcome));
+        count += slice_equal(probe->calls.items[i].outcome, slice_of(outcome));
     }
     return count;
 }

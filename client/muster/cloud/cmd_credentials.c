@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/secret.h"
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
@@ -49,8 +50,7 @@ static int show_credential(struct cli *cli, const struct rpc_credential *credent
     };
     int exit_code = 0;
     if (!output_json(cli, &rpc_credential_codec, credential, &exit_code)) {
-        exit_code = output_facts(cli, &rpc_credential_codec, credential, columns,
-                                 sizeof(columns) / sizeof(columns[0]));
+        exit_code = output_facts(cli, &rpc_credential_codec, credential, columns, COUNT(columns));
         print_features(cli, credential);
         if (credential->error.size > 0) {
             (void)printf("To correct it: muster credentials add %s --replace\n",
@@ -79,8 +79,7 @@ static int show_credentials(struct cli *cli, const void *result, bool compact)
         items[i].verified_at_ms = items[i].verified ? items[i].verified_at_ms : 0;
     }
     int exit_code =
-        output_list(cli, &rpc_credential_codec, &list->credentials, columns,
-                    sizeof(columns) / sizeof(columns[0]),
+        output_list(cli, &rpc_credential_codec, &list->credentials.any, columns, COUNT(columns),
                     "There are no API clients: muster credentials add NAME --client-id ID");
     for (size_t i = 0; !cli->json && !cli->csv && i < list->credentials.count; i++) {
         (void)printf("\n%s\n", output_safe(&cli->arena, items[i].name));

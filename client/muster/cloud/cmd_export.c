@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -48,8 +49,7 @@ static int show_export(struct cli *cli, const void *result, bool compact)
     shown.sends = cloud_lines_sent(cli, export);
     shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
     bool unlimited = export->outbox_max == RECORD_NUMBER_MAX;
-    return output_facts(cli, &rpc_export_codec, &shown, columns,
-                        sizeof(columns) / sizeof(columns[0]) - unlimited);
+    return output_facts(cli, &rpc_export_codec, &shown, columns, COUNT(columns) - unlimited);
 }
 
 static int run_export_status(struct cli *cli)
@@ -63,7 +63,7 @@ static int run_export_enable(struct cli *cli)
     const struct rpc_export_enable enable = {.all = cli_has(cli, "--all")};
     const struct rpc_select select = {.only = cli_value(cli, "--only")};
     const bool selects = cli_has(cli, "--only");
-    if (selects && (enable.all || !slice_is(select.only, "threats"))) {
+    if (selects && (enable.all || !slice_is(select.only, EXPORT_ONLY_THREATS))) {
         return cli_usage(cli, "give either --all or --only threats");
     }
     struct rpc_export export = {.only = select.only};
@@ -134,7 +134,7 @@ static int run_export_discard_pending(struct cli *cli)
 /* One page, or all as one. Only an empty page shows the end. */
 static int read_dead_letters(struct cli *cli, struct rpc_page page, struct rpc_dead_letters *out)
 {
-    struct codec_list all = {0};
+    union list_of_rpc_dead_letter all = {0};
     for (;;) {
         *out = (struct rpc_dead_letters){0};
         const int exit_code = cli_call(cli, RPC_EXPORT_DEAD_LETTERS, &page, out);
@@ -145,8 +145,8 @@ static int read_dead_letters(struct cli *cli, struct rpc_page page, struct rpc_d
             out->dead_letters = all;
             return 0;
         }
-        cmd_append_rows(cli, &all, out->dead_letters, sizeof(struct rpc_dead_letter));
-        page.after = ((const struct rpc_dead_letter *)all.items)[all.count - 1].sequence;
+        cmd_append_rows(cli, &all.any, out->dead_letters.any, sizeof(struct rpc_dead_letter));
+        page.after = all.items[all.count - 1].sequence;
     }
 }
 
@@ -166,8 +166,8 @@ static int run_dead_letters_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_dead_letters_codec, &letters, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_dead_letter_codec, &letters.dead_letters, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no dead letters.");
+    return output_list(cli, &rpc_dead_letter_codec, &letters.dead_letters.any, columns,
+                       COUNT(columns), "There are no dead letters.");
 }
 
 /* "all" is 0 on the wire, so that a forgotten number cannot mean it. */

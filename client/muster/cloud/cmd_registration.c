@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/secret.h"
 #include "catalogue/refusals.h"
@@ -83,8 +84,7 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
     }
     struct rpc_registration shown = *(const struct rpc_registration *)result;
     shown.verified = slice_of(way_verification(shown.verified));
-    int exit_code = output_facts(cli, &rpc_registration_codec, &shown, columns,
-                                 sizeof(columns) / sizeof(columns[0]));
+    int exit_code = output_facts(cli, &rpc_registration_codec, &shown, columns, COUNT(columns));
     if (!cli->csv) {
         print_doubts(cli, &shown);
     }
@@ -112,7 +112,7 @@ static void print_appliances(struct cli *cli, const struct rpc_registration *reg
         const struct slice seen = all[i].registration;
         (void)fprintf(out, "  %s (%s)%s%s\n", output_safe(&cli->arena, all[i].name),
                       output_safe(&cli->arena, all[i].serial), seen.size > 0 ? ": " : "",
-                      slice_equal(seen, slice_of("not_registered"))
+                      slice_equal(seen, slice_of(LOGIN_REGISTRATION_NOT_REGISTERED))
                           ? "not registered"
                           : output_safe(&cli->arena, seen));
     }
@@ -127,8 +127,9 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
     if (compact || exit_code != 0 || chosen->name == NULL) {
         return exit_code;
     }
-    if (!slice_equal(registration->state, slice_of("disabled"))) {
-        if (registration->misplaced || slice_equal(registration->state, slice_of("enabled"))) {
+    if (!slice_equal(registration->state, slice_of(REGISTRATION_STATE_DISABLED))) {
+        if (registration->misplaced ||
+            slice_equal(registration->state, slice_of(REGISTRATION_STATE_ENABLED))) {
             print_appliances(cli, registration, stdout);
         }
         (void)printf("\nRegistration method\n");
@@ -264,7 +265,8 @@ static int conclude(struct cli *cli, const struct rpc_registration *registration
     if (!output_json(cli, &rpc_registration_codec, registration, &exit_code)) {
         exit_code = show_registration(cli, registration, false);
     }
-    if (slice_equal(registration->verified, slice_of("recorded")) && !cli_has(cli, "--appliance")) {
+    if (slice_equal(registration->verified, slice_of(REGISTRATION_PROOF_RECORDED)) &&
+        !cli_has(cli, "--appliance")) {
         explain_choice(cli, registration);
     }
     if (is_state(registration, "registered") && way_get(registration->through)->needs_module) {

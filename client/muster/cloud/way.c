@@ -7,6 +7,8 @@
 
 #include <stddef.h>
 
+#include "base/array.h"
+
 const struct way ways[WAY_COUNT] = {
     {"appliance", "the appliance's reports and tracking in Cisco XDR",
      "registering in the appliance's own interface, then confirming it here",
@@ -51,7 +53,7 @@ const char *way_verification(struct slice verified)
         {"unproven", "seen on the appliance, unproven"},
         {"gone", "the appliance no longer shows the registration"},
     };
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         if (slice_equal(verified, slice_of(words[i][0]))) {
             return words[i][1];
         }

@@ -73,7 +73,8 @@ void cmd_await_return(struct cli *cli)
         struct rpc_empty empty = {0};
         struct connection_error error;
         back = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
-               slice_equal(status.standing, slice_of("standalone")) && status.leader.size > 0;
+               slice_equal(status.standing, slice_of(NODE_STANDING_STANDALONE)) &&
+               status.leader.size > 0;
         if (!back) {
             cmd_progress(last, "Waiting for the node to restart ...");
             cmd_pause(RETURN_LOOK_MS);
@@ -114,7 +115,6 @@ static int run_cluster_leave(struct cli *cli)
 
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 {
-    const struct slice *items = discarded->items.items;
     if (discarded->items.count == 0) {
         return;
     }
@@ -122,7 +122,7 @@ void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
                   output_safe(&cli->arena, discarded->reason),
                   output_safe(&cli->arena, discarded->cluster));
     for (size_t i = 0; i < discarded->items.count; i++) {
-        (void)fprintf(stderr, "  - %s\n", output_safe(&cli->arena, items[i]));
+        (void)fprintf(stderr, "  - %s\n", output_safe(&cli->arena, discarded->items.items[i]));
     }
 }
 

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
@@ -20,8 +21,8 @@ static int show_certificates(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_certificates *view = result;
     (void)compact;
-    return output_list(cli, &rpc_certificate_codec, &view->certificates, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no certificates.");
+    return output_list(cli, &rpc_certificate_codec, &view->certificates.any, columns,
+                       COUNT(columns), "There are no certificates.");
 }
 
 static int run_cluster_certificates(struct cli *cli)

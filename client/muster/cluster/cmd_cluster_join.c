@@ -76,7 +76,7 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
         status_view_print_problems(cli, &joined->problems);
         return CLI_EXIT_REFUSED;
     }
-    if (slice_equal(joined->cloud_check, slice_of("unreachable"))) {
+    if (slice_equal(joined->cloud_check, slice_of(JOIN_CLOUD_CHECK_UNREACHABLE))) {
         (void)fprintf(stderr,
                       "Cisco XDR could not be asked whether it lists this appliance, so "
                       "the appliance's own statement is used.\n"
@@ -84,7 +84,7 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
                       "Integration; the leader's log has the reason.\n");
     }
     if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, "--yes")) &&
-        !(slice_equal(joined->cloud_check, slice_of("unused")) && is_server(cli))) {
+        !(slice_equal(joined->cloud_check, slice_of(JOIN_CLOUD_CHECK_UNUSED)) && is_server(cli))) {
         /* Nobody was asked. */
         (void)fprintf(stderr, JOIN_UNSEEN ".\n");
     }
@@ -155,15 +155,15 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     struct rpc_joined joined = {.cluster = status->name,
                                 .cloud_check = watch->cloud_check,
                                 .appliance_check = watch->appliance_check};
-    const bool is_member = slice_equal(status->standing, slice_of("member"));
+    const bool is_member = slice_equal(status->standing, slice_of(NODE_STANDING_MEMBER));
     if (is_member && has_caught_up(cli, status, watch)) {
         progress_end(&watch->progress);
         *exit_code = show_joined(cli, &joined);
         warn_of_leftovers(cli, status);
         return true;
     }
-    if (is_member || slice_equal(status->standing, slice_of("joining")) ||
-        slice_equal(status->standing, slice_of("leaving"))) {
+    if (is_member || slice_equal(status->standing, slice_of(NODE_STANDING_JOINING)) ||
+        slice_equal(status->standing, slice_of(NODE_STANDING_LEAVING))) {
         watch->joining_seen = true;
         watch->standalone_looks = 0;
         return false;
@@ -205,13 +205,13 @@ static bool judge_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE]
         saved.lives.count == 0) {
         return true;
     }
-    *out = ((const struct rpc_saved_life *)saved.lives.items)[saved.lives.count - 1];
-    if (keep && slice_equal(out->state, slice_of("submitting"))) {
+    *out = saved.lives.items[saved.lives.count - 1];
+    if (keep && slice_equal(out->state, slice_of(SAVED_STATE_SUBMITTING))) {
         cmd_progress(last, "Own records: %llu of %llu submitted ...",
                      (unsigned long long)out->given, (unsigned long long)out->undelivered);
         return false;
     }
-    return !slice_equal(out->state, slice_of("looking"));
+    return !slice_equal(out->state, slice_of(SAVED_STATE_LOOKING));
 }
 
 /* What became of the records that were the node's own. */
@@ -225,10 +225,10 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
     cmd_progress_end(last);
     unsigned long long left = life.undelivered - life.given;
     const char *folder = output_safe(&cli->arena, life.folder);
-    if (slice_equal(life.state, slice_of("submitted"))) {
+    if (slice_equal(life.state, slice_of(SAVED_STATE_SUBMITTED))) {
         (void)fprintf(stderr, "All %llu of its own unexported records are in the cluster.\n",
                       (unsigned long long)life.undelivered);
-    } else if (slice_equal(life.state, slice_of("submitting"))) {
+    } else if (slice_equal(life.state, slice_of(SAVED_STATE_SUBMITTING))) {
         (void)fprintf(stderr,
                       "%llu of its own records are still to be submitted; the node continues in "
                       "the background: muster node saved list\n",
@@ -362,8 +362,8 @@ static bool is_in_cluster(struct cli *cli)
     struct rpc_empty empty = {0};
     struct connection_error error;
     return !failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error)) &&
-           (slice_equal(node.standing, slice_of("member")) ||
-            slice_equal(node.standing, slice_of("removed")));
+           (slice_equal(node.standing, slice_of(NODE_STANDING_MEMBER)) ||
+            slice_equal(node.standing, slice_of(NODE_STANDING_REMOVED)));
 }
 
 static bool has_leader(struct cli *cli)
@@ -391,7 +391,7 @@ struct status cmd_join_check_member(struct cli *cli, struct slice token, struct 
     }
     status = cli_try(cli, RPC_CLUSTER_JOIN, &join, out, error);
     if (!failed(status) && out->problems.count > 0) { /* The first is that it is a member. */
-        out->problems.items = (struct rpc_problem *)out->problems.items + 1;
+        out->problems.items = out->problems.items + 1;
         out->problems.count--;
     }
     return status;

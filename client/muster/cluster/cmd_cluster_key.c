@@ -12,12 +12,13 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
-#include "protocol/cluster_key.h"
 #include "protocol/methods.h"
+#include "protocol/schema/cluster_key.h"
 
 #define LOOK_MS 500U
 #define CALL_DEADLINE_MS 10000U
@@ -58,8 +59,8 @@ static int show_key(struct cli *cli, const void *result, bool compact)
         return 0;
     }
     (void)printf("\n");
-    return output_list(cli, &rpc_key_holder_codec, &key->holders, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no members.");
+    return output_list(cli, &rpc_key_holder_codec, &key->holders.any, columns, COUNT(columns),
+                       "There are no members.");
 }
 
 static int run_cluster_key(struct cli *cli)

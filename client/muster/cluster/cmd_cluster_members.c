@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
@@ -22,16 +23,16 @@ static int show_members(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_members *members = result;
     const struct rpc_member *items = members->members.items;
-    struct codec_list shown = {
+    union list_of_rpc_member shown = {
         .items = arena_alloc(&cli->arena, members->members.count + 1, sizeof(*items))};
     (void)compact;
     for (size_t i = 0; i < members->members.count; i++) {
         if (!status_view_is_removed(&items[i]) || items[i].self || cli_has(cli, "--all")) {
-            ((struct rpc_member *)shown.items)[shown.count++] = items[i];
+            shown.items[shown.count++] = items[i];
         }
     }
-    return output_list(cli, &rpc_member_codec, &shown, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no members.");
+    return output_list(cli, &rpc_member_codec, &shown.any, columns, COUNT(columns),
+                       "There are no members.");
 }
 
 static int run_cluster_members(struct cli *cli)

@@ -20,22 +20,22 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 #define RECOVER_PATIENCE_MS 45000U /* Members that do not answer are waited for. */
 
-static void print_losses(struct cli *cli, const struct codec_list *losses)
+static void print_losses(struct cli *cli, const union codec_texts *losses)
 {
-    const struct slice *items = losses->items;
     (void)printf("\n%sPossible data loss and other consequences%s\n",
                  output_colour(cli, COLOUR_BOLD), output_plain(cli));
     for (size_t i = 0; i < losses->count; i++) {
-        (void)printf("- %s\n", output_safe(&cli->arena, items[i]));
+        (void)printf("- %s\n", output_safe(&cli->arena, losses->items[i]));
     }
 }
 
@@ -73,8 +73,8 @@ int recovery_show(struct cli *cli, const struct rpc_recovery *plan)
     print_head(cli, plan);
     if (plan->members.count > 0) { /* Of a snapshot none are asked. */
         (void)printf("\n");
-        exit_code = output_list(cli, &rpc_survivor_codec, &plan->members, columns,
-                                sizeof(columns) / sizeof(columns[0]), "");
+        exit_code =
+            output_list(cli, &rpc_survivor_codec, &plan->members.any, columns, COUNT(columns), "");
     }
     print_losses(cli, &plan->losses);
     if (refused) {
@@ -119,7 +119,7 @@ static int tell_outcome(struct cli *cli, const struct rpc_cluster_status *status
         }
         return 0;
     }
-    status_view_print_problems(cli, &(struct codec_list){
+    status_view_print_problems(cli, &(union list_of_rpc_problem){
                                         .items = (void *)(uintptr_t)problems,
                                         .count = status->problems.count,
                                     });

@@ -7,10 +7,11 @@
 #ifndef CMD_CLUSTER_RECOVER_H
 #define CMD_CLUSTER_RECOVER_H
 
+#include "base/units.h"
 #include "cli/cli.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
-#define RECOVERY_PATIENCE_MS 3600000U /* A large state is copied, and its log read. */
+#define RECOVERY_PATIENCE_MS HOUR_MS /* A large state is copied, and its log read. */
 #define RECOVERY_LOOK_MS 500U
 
 /* The plan, or with -o json all of it; the exit code says whether it is refused. */

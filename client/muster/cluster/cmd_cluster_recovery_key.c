@@ -12,7 +12,7 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 
 static struct status write_key(int fd, const char *path, struct slice key)
 {

@@ -12,19 +12,20 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
+#include "protocol/schema/resume.h"
 #include "site/cmd_archive.h"
 #include "site/cmd_retention.h"
 
 static bool is_way_in(const struct rpc_resumed_setting *setting)
 {
     static const char *const ways[] = {"users", "directory", "api_tokens", "proxy"};
-    return texts_have(ways, sizeof ways / sizeof ways[0], setting->name) &&
-           setting->value.size > 0 && !slice_equal(setting->value, slice_of("disabled"));
+    return texts_have(ways, COUNT(ways), setting->name) && setting->value.size > 0 &&
+           !slice_equal(setting->value, slice_of("disabled"));
 }
 
-void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out)
+void cmd_print_resumed_settings(struct cli *cli, const union list_of_rpc_resumed_setting *settings,
+                                FILE *out)
 {
     const struct rpc_resumed_setting *items = settings->items;
     bool has_way_in = false;

@@ -9,8 +9,10 @@
 #include <stdio.h>
 
 #include "cli/cli.h"
+#include "protocol/schema/resume.h"
 
 /* A line for each struct rpc_resumed_setting. */
-void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out);
+void cmd_print_resumed_settings(struct cli *cli, const union list_of_rpc_resumed_setting *settings,
+                                FILE *out);
 
 #endif

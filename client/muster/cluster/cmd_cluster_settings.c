@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -17,8 +18,7 @@ static int show_settings(struct cli *cli, const void *result, bool compact)
         {"voters", "voters", COLUMN_TEXT},
     };
     (void)compact;
-    return output_facts(cli, &rpc_settings_codec, result, columns,
-                        sizeof(columns) / sizeof(columns[0]));
+    return output_facts(cli, &rpc_settings_codec, result, columns, COUNT(columns));
 }
 
 static int run_cluster_settings(struct cli *cli)

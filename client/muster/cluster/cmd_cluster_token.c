@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/address_scope.h"
+#include "base/array.h"
 #include "base/secret.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -75,8 +76,8 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_tokens *tokens = result;
     (void)compact;
-    return output_list(cli, &rpc_token_codec, &tokens->tokens, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no join tokens.");
+    return output_list(cli, &rpc_token_codec, &tokens->tokens.any, columns, COUNT(columns),
+                       "There are no join tokens.");
 }
 
 static int run_token_list(struct cli *cli)

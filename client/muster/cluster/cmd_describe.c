@@ -9,11 +9,11 @@
 #include "cli/cmd.h"
 #include "protocol/methods.h"
 
-static void print_fields(struct cli *cli, const char *title, const struct codec_list *fields)
+static void print_fields(struct cli *cli, const char *title, const union codec_texts *fields)
 {
-    const struct slice *texts = fields->items;
     for (size_t i = 0; i < fields->count; i++) {
-        (void)printf("    %-8s %s\n", i == 0 ? title : "", output_safe(&cli->arena, texts[i]));
+        (void)printf("    %-8s %s\n", i == 0 ? title : "",
+                     output_safe(&cli->arena, fields->items[i]));
     }
 }
 

@@ -21,9 +21,10 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
         (void)output_span(status->next_try_in_ms, next);
     }
     (void)printf("%s %s; its disk has %s free of %s\n", output_safe(&cli->arena, status->name),
-                 slice_equal(status->standing, slice_of("removed")) ? "was removed from its cluster"
-                 : status->suspended                                ? "is suspended"
-                                                                    : "is in service",
+                 slice_equal(status->standing, slice_of(NODE_STANDING_REMOVED))
+                     ? "was removed from its cluster"
+                 : status->suspended ? "is suspended"
+                                     : "is in service",
                  output_size(status->disk_free, free_size), output_size(status->disk_size, size));
     if (!status->suspended || compact) {
         return 0;

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
@@ -19,8 +20,8 @@ static int show_saved(struct cli *cli, const void *result, bool compact)
     };
     const struct rpc_saved *saved = result;
     (void)compact;
-    return output_list(cli, &rpc_saved_life_codec, &saved->lives, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There is no saved data.");
+    return output_list(cli, &rpc_saved_life_codec, &saved->lives.any, columns, COUNT(columns),
+                       "There is no saved data.");
 }
 
 static int run_saved_list(struct cli *cli)

@@ -21,6 +21,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_progress.h"
@@ -44,7 +45,7 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
 {
     char room[OUTPUT_TEXT_SIZE];
     print_title(cli, "cluster");
-    if (slice_is(status->standing, "standalone")) {
+    if (slice_is(status->standing, NODE_STANDING_STANDALONE)) {
         (void)printf("none: this node is standalone");
     } else if (status->name.size == 0) {
         (void)printf("none yet");
@@ -54,7 +55,8 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
         (void)printf(", %zu member%s", count, count == 1 ? "" : "s");
     }
     (void)printf("; answered by %s", output_safe(&cli->arena, status->node_name));
-    if (!slice_is(status->standing, "standalone") && !slice_is(status->standing, "member")) {
+    if (!slice_is(status->standing, NODE_STANDING_STANDALONE) &&
+        !slice_is(status->standing, NODE_STANDING_MEMBER)) {
         (void)printf(", which is ");
         output_print_coloured(cli, COLOUR_WARN, status->standing);
     }
@@ -94,15 +96,14 @@ static void print_voters_wanted(const struct rpc_cluster_status *status, size_t 
 static void print_quorum(struct cli *cli, const struct rpc_cluster_status *status)
 {
     size_t voters = 0;
-    const struct rpc_member *members = status->members.items;
     for (size_t i = 0; i < status->members.count; i++) {
-        voters += slice_is(members[i].role, "voter");
+        voters += slice_is(status->members.items[i].role, RAFT_ROLE_VOTER);
     }
     print_title(cli, "quorum");
     if (!status->quorum) {
         (void)printf("%sno%s: reads are stale, changes are refused", output_colour(cli, COLOUR_BAD),
                      output_plain(cli));
-    } else if (slice_is(status->not_storing, "disk")) {
+    } else if (slice_is(status->not_storing, NOT_STORING_DISK)) {
         (void)printf("%syes, but nothing can be written%s (%zu voter%s)",
                      output_colour(cli, COLOUR_BAD), output_plain(cli), voters,
                      voters == 1 ? "" : "s");
@@ -148,7 +149,8 @@ static const struct codec member_row_codec =
 
 static struct slice member_state(const struct rpc_member *member, bool by_leader)
 {
-    if (!slice_is(member->standing, "member") && !slice_is(member->standing, "standalone")) {
+    if (!slice_is(member->standing, NODE_STANDING_MEMBER) &&
+        !slice_is(member->standing, NODE_STANDING_STANDALONE)) {
         return member->standing;
     }
     if (member->leader) {
@@ -182,7 +184,7 @@ static void fill_member_row(struct cli *cli, const struct rpc_member *member, bo
     };
 }
 
-static int print_members(struct cli *cli, const struct codec_list *list, bool by_leader)
+static int print_members(struct cli *cli, const union list_of_rpc_member *list, bool by_leader)
 {
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},       {"ROLE", "role", COLUMN_TEXT},
@@ -198,8 +200,8 @@ static int print_members(struct cli *cli, const struct codec_list *list, bool by
             fill_member_row(cli, &members[i], by_leader, &rows[shown.count++]);
         }
     }
-    return output_list(cli, &member_row_codec, &shown, columns,
-                       sizeof(columns) / sizeof(columns[0]), "There are no members.");
+    return output_list(cli, &member_row_codec, &shown, columns, COUNT(columns),
+                       "There are no members.");
 }
 
 /* ---- Problems ---- */
@@ -207,11 +209,10 @@ static int print_members(struct cli *cli, const struct codec_list *list, bool by
 /* The exit code for a monitor, which is that of `muster doctor`. */
 static int judge(struct cli *cli, const struct rpc_cluster_status *status)
 {
-    const struct codec_list problems = status_view_problems(cli, status);
-    const struct rpc_problem *items = problems.items;
+    const union list_of_rpc_problem problems = status_view_problems(cli, status);
     bool has_failure = !status->quorum || status_view_is_suspended(status);
     for (size_t i = 0; i < problems.count; i++) {
-        has_failure = has_failure || items[i].severe;
+        has_failure = has_failure || problems.items[i].severe;
     }
     if (has_failure) {
         return CLI_EXIT_ERROR;
@@ -221,11 +222,10 @@ static int judge(struct cli *cli, const struct rpc_cluster_status *status)
 
 /* ---- Catching up ---- */
 
-static void print_catching_up(struct cli *cli, const struct codec_list *list)
+static void print_catching_up(struct cli *cli, const union list_of_rpc_member *list)
 {
-    const struct rpc_member *members = list->items;
     for (size_t i = 0; i < list->count; i++) {
-        const struct rpc_member *member = &members[i];
+        const struct rpc_member *member = &list->items[i];
         const struct progress_figures figures = {member->image_done, member->image_size,
                                                  member->image_rate};
         char text[CMD_PROGRESS_SIZE];
@@ -279,8 +279,8 @@ static void print_backup_line(struct cli *cli, const struct rpc_backup *backup)
         {"none", "no recovery key saved"},
     };
     char ago[OUTPUT_TEXT_SIZE];
-    const bool is_good = slice_equal(backup->state, slice_of("recent")) &&
-                         slice_equal(backup->key, slice_of("lasting"));
+    const bool is_good = slice_equal(backup->state, slice_of(BACKUP_AGE_RECENT)) &&
+                         slice_equal(backup->key, slice_of(SAVED_KEY_LASTING));
     (void)printf("%s", output_colour(cli, is_good ? COLOUR_NONE : COLOUR_WARN));
     if (backup->saved_at_ms != 0) {
         (void)printf("saved %s on %s", output_ago(backup->saved_at_ms, ago),
@@ -294,7 +294,7 @@ static void print_backup_line(struct cli *cli, const struct rpc_backup *backup)
         (void)printf("; the copy on %s is from %s", output_safe(&cli->arena, backup->copied_to),
                      output_ago(backup->copied_at_ms, ago));
     }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < COUNT(keys); i++) {
         if (slice_equal(backup->key, slice_of(keys[i][0]))) {
             (void)printf("; %s", keys[i][1]);
         }
@@ -315,7 +315,8 @@ static void print_alerts_line(struct cli *cli, const struct rpc_cluster_status *
 /* Where nothing was ever exported, nothing is pending or discarded in any sense that concerns the reader. */
 static void print_export(struct cli *cli, const struct rpc_export *export, bool is_page)
 {
-    if (slice_is(export->enabled, "no") && export->delivered + export->dead_lettered == 0) {
+    if (slice_is(export->enabled, EXPORT_ENABLED_NO) &&
+        export->delivered + export->dead_lettered == 0) {
         (void)printf("not enabled\n");
     } else {
         cloud_lines_export(cli, export, is_page);
@@ -326,7 +327,7 @@ static void print_facts(struct cli *cli, const struct rpc_cluster_status *status
 {
     print_cluster(cli, status);
     /* Until a joining node has the cluster's state, its other facts would be those of an empty store. */
-    if (slice_is(status->standing, "joining") && status->name.size == 0) {
+    if (slice_is(status->standing, NODE_STANDING_JOINING) && status->name.size == 0) {
         print_storage(cli, status);
         print_catching_up(cli, &status->members);
         return;
@@ -377,7 +378,7 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
 static int show_status(struct cli *cli, const void *result, bool compact)
 {
     const struct rpc_cluster_status *status = result;
-    const struct codec_list problems = status_view_problems(cli, status);
+    const union list_of_rpc_problem problems = status_view_problems(cli, status);
     if (status_view_is_suspended(status)) {
         struct cli_wrap wrap;
         cli_wrap_begin(cli, &wrap);

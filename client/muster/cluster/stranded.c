@@ -17,11 +17,12 @@
 
 static bool stays(const struct rpc_member *member, struct slice leaving)
 {
-    return slice_equal(member->standing, slice_of("member")) && !slice_equal(member->name, leaving);
+    return slice_equal(member->standing, slice_of(NODE_STANDING_MEMBER)) &&
+           !slice_equal(member->name, leaving);
 }
 
 /* True if others stay, and all of them joined after `down` was last heard. */
-static bool is_stranded(const struct codec_list *list, const struct rpc_member *down,
+static bool is_stranded(const union list_of_rpc_member *list, const struct rpc_member *down,
                         struct slice leaving)
 {
     const struct rpc_member *members = list->items;
@@ -55,7 +56,7 @@ static bool is_last_at_level(const struct rpc_cluster_status *status, struct sli
         }
         if (stays(&members[i], leaving)) {
             others_stay = true;
-        } else if (slice_equal(members[i].standing, slice_of("member"))) {
+        } else if (slice_equal(members[i].standing, slice_of(NODE_STANDING_MEMBER))) {
             is_at_level = keeps_level;
         }
     }
@@ -65,9 +66,8 @@ static bool is_last_at_level(const struct rpc_cluster_status *status, struct sli
 /* A node that is still joining has no whole copy yet. */
 static bool is_only_member(const struct rpc_cluster_status *status, struct slice leaving)
 {
-    const struct rpc_member *members = status->members.items;
     for (size_t i = 0; i < status->members.count; i++) {
-        if (stays(&members[i], leaving)) {
+        if (stays(&status->members.items[i], leaving)) {
             return false;
         }
     }

@@ -94,7 +94,7 @@ static enum colour colour_of(struct slice verdict)
 static void print_finding(const struct doctor *doctor, const struct rpc_finding *finding, int width)
 {
     struct cli *cli = doctor->cli;
-    bool failure = slice_equal(finding->verdict, slice_of("failure"));
+    bool failure = slice_equal(finding->verdict, slice_of(FINDING_VERDICT_FAILURE));
     struct cli_wrap wrap;
     cli_wrap_begin(cli, &wrap);
     (void)printf("  %s%-8s%s ", output_colour(cli, colour_of(finding->verdict)),

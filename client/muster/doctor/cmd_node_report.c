@@ -11,9 +11,11 @@
 
 #include "backup/kept_backups.h"
 #include "backup/snapshot_folder.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/program.h"
 #include "base/typed_text.h"
+#include "base/units.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
 #include "setup/setup_file.h"
@@ -22,7 +24,7 @@
 #define REPORT_EVERY_MS 5000U
 #define UNITS_TEXT_SIZE 65536U
 /* A backup that is dated further ahead comes from a wrong clock, and must not pass for the newest. */
-#define FUTURE_MS UINT64_C(3600000)
+#define FUTURE_MS HOUR_MS
 #define BACKUP_FOLDER "/var/backups/muster"
 
 /* ---- Services ---- */
@@ -60,7 +62,7 @@ static const char *state_of(struct setup *setup, const char *properties,
 
 /* In a full list, a service that does not run takes the place of one that does. */
 static void add_service(struct setup *setup, const char *properties, const struct setup_duty *duty,
-                        struct codec_list *list)
+                        union list_of_rpc_service *list)
 {
     struct rpc_service *services = list->items;
     const char *state = state_of(setup, properties, duty);
@@ -80,7 +82,8 @@ static void add_service(struct setup *setup, const char *properties, const struc
         return;
     }
     for (size_t i = list->count; i-- > 0;) {
-        if (slice_equal(services[i].state, slice_of("running")) && !services[i].outdated) {
+        if (slice_equal(services[i].state, slice_of(SERVICE_STATE_RUNNING)) &&
+            !services[i].outdated) {
             services[i] = service;
             return;
         }
@@ -212,7 +215,7 @@ static const char *find_key(struct setup *setup, const char *folder)
         }
     }
     const char *const folders[] = {"/root", SETUP_FOLDER, folder};
-    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+    for (size_t i = 0; i < COUNT(folders); i++) {
         const char *first = setup_text(setup, "%s/muster-recovery.key", folders[i]);
         const char *path = find_newest(setup, first).path;
         if (path == NULL) {

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/status_view.h"
@@ -17,7 +18,7 @@
 #define QUOTA_WARNING 800U          /* Calls: a tenth of what an organisation has in an hour, */
 #define QUOTA_WARNING_PART 10U      /* as far as is known. */
 #define FEED_LAG_WARNING_MS 600000U /* From a message's last line to its record here. */
-#define FEED_SILENCE_WARNING_MS 86400000U
+#define FEED_SILENCE_WARNING_MS DAY_MS
 
 #define QUOTA_REMEDY                                                                               \
     "At zero the export pauses and resumes later; check which of the organisation's products is "  \
@@ -57,10 +58,9 @@ static uint64_t clock_skew_ms(const struct rpc_cluster_status *status)
 /* A clock that differs is among the problems of the members. */
 static void look_at_clocks(struct doctor *doctor, const struct rpc_cluster_status *status)
 {
-    const struct rpc_member *members = status->members.items;
     size_t count = 0;
     for (size_t i = 0; i < status->members.count; i++) {
-        count += slice_is(members[i].clock, "agrees");
+        count += slice_is(status->members.items[i].clock, MEMBER_CLOCK_AGREES);
     }
     if (count > 0 && clock_skew_ms(status) == 0) {
         add_ok(doctor, "clocks",
@@ -77,7 +77,7 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     }
     bool hears_members = status->quorum && status_view_is_from_leader(status);
     if (!add_problems(doctor, status, "cluster") && hears_members &&
-        !slice_is(status->not_storing, "disk")) {
+        !slice_is(status->not_storing, NOT_STORING_DISK)) {
         add_ok(doctor, "quorum",
                status->can_lose == 0
                    ? doctor_text(doctor, "leader %.*s, no redundancy", SLICE_ARG(status->leader))
@@ -145,7 +145,7 @@ static void describe_registration(struct doctor *doctor,
 {
     const struct way *way = way_get(registration->through);
     bool enabled = way->name != NULL && way->name[0] != '\0' && registration->region.size > 0;
-    const bool is_unverified = slice_is(registration->verified, "recorded");
+    const bool is_unverified = slice_is(registration->verified, REGISTRATION_PROOF_RECORDED);
     doctor_add(doctor, "registration", is_unverified ? DOCTOR_UNKNOWN : DOCTOR_OK, "ok",
                doctor_text(doctor, "%.*s%s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
                            is_unverified ? " (recorded, not verified)" : "",
@@ -166,7 +166,7 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
         struct slice state = doctor->cli->json ? status->export.state
                                                : terms_on_screen("state", status->export.state);
         add_ok(doctor, "export",
-               slice_is(status->export.enabled, "no")
+               slice_is(status->export.enabled, EXPORT_ENABLED_NO)
                    ? slice_of("not enabled")
                    : doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(state),
                                  (unsigned long long)status->export.pending));
@@ -195,7 +195,7 @@ static void look_at_appliances(struct doctor *doctor, const struct rpc_cluster_s
     }
     const struct rpc_appliance *items = list.appliances.items;
     for (size_t i = 0; i < list.appliances.count; i++) {
-        if (slice_is(items[i].state, "learning") &&
+        if (slice_is(items[i].state, APPLIANCE_STATE_LEARNING) &&
             items[i].last_arrival_ms + FEED_SILENCE_WARNING_MS + clock_skew_ms(status) <
                 clock_now_ms()) {
             found = true;

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "doctor.h"
 #include "notify/notice_channel.h"
@@ -30,7 +31,7 @@ static void add_problem(struct doctor *doctor, const struct rpc_problem *problem
 {
     const char *subject = "backup";
     const char *code = "problem";
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (slice_equal(problem->code, slice_of(names[i].problem))) {
             subject = names[i].subject;
             code = names[i].code;
@@ -52,12 +53,11 @@ static void add_ok(struct doctor *doctor, const char *subject, struct slice what
 
 static void add_facts(struct doctor *doctor, const struct rpc_host *host)
 {
-    const struct rpc_service *services = host->services.items;
     const struct rpc_channel *channels = host->channels.items;
     char ago[OUTPUT_TEXT_SIZE];
     size_t count = 0;
     for (size_t i = 0; i < host->services.count; i++) {
-        count += slice_equal(services[i].state, slice_of("running"));
+        count += slice_equal(host->services.items[i].state, slice_of(SERVICE_STATE_RUNNING));
     }
     if (count > 0 && count == host->services.count) {
         add_ok(doctor, "services", doctor_text(doctor, "%zu on this host, all running", count));
@@ -103,7 +103,7 @@ void doctor_look_at_host(struct doctor *doctor)
         }
     }
     for (size_t i = 0; i < status.problems.count; i++) {
-        if (slice_equal(problems[i].about, slice_of("host"))) {
+        if (slice_equal(problems[i].about, slice_of(PROBLEM_ABOUT_HOST))) {
             add_problem(doctor, &problems[i]);
         }
     }

@@ -12,6 +12,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/program.h"
 #include "catalogue/stream.h"
 #include "doctor.h"
@@ -64,7 +65,7 @@ static void look_at_socket(struct doctor *doctor)
     const char *path = doctor->cli->connect.socket_path;
     path = path != NULL ? path : CONNECTION_SOCKET_DEFAULT;
     int error = connect_errno(path);
-    for (size_t i = 0; i < sizeof(socket_words) / sizeof(socket_words[0]); i++) {
+    for (size_t i = 0; i < COUNT(socket_words); i++) {
         const struct socket_words *words = &socket_words[i];
         if (words->error == error) {
             doctor_add(doctor, "socket", DOCTOR_FAILURE, words->code,

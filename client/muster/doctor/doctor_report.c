@@ -14,9 +14,9 @@
 #include "catalogue/appliance_calls.h"
 #include "cli/cli_output.h"
 #include "doctor.h"
-#include "protocol/cloud_check.h"
-#include "protocol/entries.h"
 #include "protocol/methods.h"
+#include "protocol/schema/cloud_check.h"
+#include "protocol/schema/entries.h"
 #include "try/try_programs.h"
 #include "try/try_read.h"
 
@@ -92,7 +92,7 @@ static void write_findings(const struct report *report, const struct doctor *doc
         const struct rpc_finding *finding = &doctor->items[i];
         const struct slice code =
             doctor->problem_codes[i].size > 0 ? doctor->problem_codes[i] : finding->code;
-        if (!slice_is(finding->verdict, "ok")) {
+        if (!slice_is(finding->verdict, FINDING_VERDICT_OK)) {
             (void)fprintf(report->file, "%.*s: %.*s [%.*s]\n", SLICE_ARG(finding->group),
                           SLICE_ARG(finding->verdict), SLICE_ARG(code));
         }
@@ -139,7 +139,7 @@ static void write_appliances(const struct report *report)
         struct rpc_entry_checked checked = {0};
         (void)fprintf(stderr, "Checking %s, as appliance %zu\n", name, i + 1);
         (void)fprintf(report->file, "\n-- Appliance %zu --\n", i + 1);
-        if (entries[i].stopped || slice_is(entries[i].rest, "stopped")) {
+        if (entries[i].stopped || slice_is(entries[i].rest, LOGIN_REST_STOPPED)) {
             write_gap(report, "logins are stopped, and another try might lock the account.", "");
         } else if (ask(report, RPC_ENTRY_CHECK, &(struct rpc_name){entries[i].name}, &checked)) {
             write_check(report, &checked);
@@ -167,7 +167,7 @@ static void write_export(const struct report *report)
     }
 }
 
-static void write_probe_rows(const struct report *report, struct codec_list list)
+static void write_probe_rows(const struct report *report, union list_of_rpc_probe_row list)
 {
     const struct rpc_probe_row *rows = list.items;
     for (size_t i = 0; i < list.count; i++) {

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
@@ -16,11 +17,9 @@
 #include "email_view.h"
 #include "protocol/alert_messages.h"
 #include "protocol/methods.h"
-#include "protocol/search_answers.h"
+#include "protocol/schema/search.h"
 #include "protocol/wave.h"
 #include "remedy_call.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* All pages, as one. */
 static int read_alerts(struct cli *cli, struct rpc_alerts *out)
@@ -40,8 +39,8 @@ static int read_alerts(struct cli *cli, struct rpc_alerts *out)
         }
         query.before = out->next;
     } while (exit_code == 0 && query.before != 0);
-    out->alerts = (struct codec_list){arena_alloc(&cli->arena, rows.size, 1),
-                                      rows.size / sizeof(struct rpc_alert)};
+    out->alerts = (union list_of_rpc_alert){.items = arena_alloc(&cli->arena, rows.size, 1),
+                                            .count = rows.size / sizeof(struct rpc_alert)};
     if (rows.size > 0) {
         memcpy(out->alerts.items, rows.data, rows.size);
     }
@@ -68,7 +67,7 @@ static struct alert_row make_row(struct cli *cli, const struct rpc_alert *alert)
         row.reporters = record_text(cli, "%llu", (unsigned long long)reports->reporters);
         row.sender = alert->value;
     }
-    if (slice_is(alert->kind, "reported")) {
+    if (slice_is(alert->kind, ALERT_KIND_REPORTED)) {
         row.recipients = record_text(cli, "%llu%s", (unsigned long long)reports->delivered, bound);
     }
     if (reports->graymail || reports->known_sender) {
@@ -92,7 +91,7 @@ static const char *describe_none(const struct cli *cli, bool is_done)
     return is_done ? "No alert was done in the last 30 days." : "No alert is open.";
 }
 
-static int print_alerts(struct cli *cli, struct codec_list alerts, bool is_done)
+static int print_alerts(struct cli *cli, union list_of_rpc_alert alerts, bool is_done)
 {
     static const struct codec_field more[] = {
         CODEC_FIELD(struct alert_row, 1, reporters, CODEC_TEXT, 0),
@@ -123,7 +122,7 @@ static int print_alerts(struct cli *cli, struct codec_list alerts, bool is_done)
     bool has_marks = cli->csv;
     bool has_verdicts = cli->csv && is_done;
     for (size_t i = 0; i < alerts.count; i++) {
-        rows[i] = make_row(cli, (const struct rpc_alert *)alerts.items + i);
+        rows[i] = make_row(cli, alerts.items + i);
         has_figures |= rows[i].reporters.size > 0;
         has_marks |= rows[i].mark.size > 0;
         has_verdicts |= rows[i].alert.verdict.size > 0;
@@ -229,7 +228,7 @@ static void print_people(struct cli *cli, const char *title, const struct rpc_al
 {
     for (size_t i = 0; i < alert->people.count; i++) {
         (void)printf("%-10s%s\n", i == 0 ? title : "",
-                     output_safe(&cli->arena, ((const struct slice *)alert->people.items)[i]));
+                     output_safe(&cli->arena, alert->people.items[i]));
     }
     if (alert->more_people) {
         (void)printf("%-10sand others\n", alert->people.count == 0 ? title : "");
@@ -324,7 +323,8 @@ static int run_alert_done(struct cli *cli)
         }
     }
     if (cli->argument_count > 1 || params.verdict.size > 0) {
-        params.alerts = (union list_of_rpc_alert_number){.items = numbers, .count = cli->argument_count};
+        params.alerts =
+            (union list_of_rpc_alert_number){.items = numbers, .count = cli->argument_count};
     } else {
         params.number = numbers[0].number;
     }
@@ -387,11 +387,10 @@ static int print_findings(struct cli *cli, const struct rpc_alert *alert, struct
         return exit_code;
     }
     const struct rpc_record *row = found.records.items;
-    const struct slice *findings = row->findings.items;
     (void)fprintf(stderr, "Held in the quarantine %s", output_safe(&cli->arena, quarantine));
     for (size_t i = 0; i < row->findings.count; i++) {
         (void)fprintf(stderr, "%s%s", i == 0 ? ". Flagged: " : ", ",
-                      output_safe(&cli->arena, findings[i]));
+                      output_safe(&cli->arena, row->findings.items[i]));
     }
     (void)fputs(".\n", stderr);
     return 0;

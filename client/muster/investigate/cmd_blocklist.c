@@ -6,13 +6,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/remedies.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
-#include "protocol/remedy_batch.h"
+#include "protocol/schema/remedy_batch.h"
 #include "protocol/sender_tag.h"
 #include "remedy_call.h"
 #include "site/cmd_domain.h"
@@ -60,7 +61,7 @@ static void warn_unless_envelope(struct cli *cli, struct slice address)
         return;
     }
     if (sent.records.count > 0) {
-        warn_if_tagged(cli, ((const struct rpc_record *)sent.records.items)->record.sender);
+        warn_if_tagged(cli, sent.records.items->record.sender);
     }
     if (sent.records.count > 0 || sent.more) {
         return;
@@ -150,7 +151,7 @@ static int run_dictionary_remove(struct cli *cli)
     return change_dictionary(cli, RPC_DICTIONARY_REMOVE, 0);
 }
 
-static int list_terms(const struct cli *cli, struct codec_list terms)
+static int list_terms(const struct cli *cli, union list_of_rpc_dictionary_term terms)
 {
     struct column columns[] = {
         {"DICTIONARY", "dictionary", COLUMN_TEXT},
@@ -160,7 +161,7 @@ static int list_terms(const struct cli *cli, struct codec_list terms)
         {"REASON", "reason", COLUMN_TEXT},
     };
     /* CSV keeps its released columns, which lack the last. */
-    size_t count = sizeof columns / sizeof columns[0] - cli->csv;
+    size_t count = COUNT(columns) - cli->csv;
     const struct rpc_dictionary_term *rows = terms.items;
     /* An entry that muster did not write has only its term. */
     bool needs_terms = false;
@@ -170,7 +171,7 @@ static int list_terms(const struct cli *cli, struct codec_list terms)
     if (!needs_terms) {
         output_hide(cli, "term", columns, &count);
     }
-    return output_list(cli, &rpc_dictionary_term_codec, &terms, columns, count,
+    return output_list(cli, &rpc_dictionary_term_codec, &terms.any, columns, count,
                        "Nothing is listed.");
 }
 

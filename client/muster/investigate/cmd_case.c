@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cli_pasted.h"
@@ -190,14 +191,13 @@ static void show_observables(struct cli *cli, const struct rpc_case *casebook)
         rows[i].requests = items[i].messages == UINT64_MAX ? UINT64_MAX : items[i].requests;
     }
     shown.observables.items = rows;
-    show_list(cli, "Observables", "observables", &shown, columns, sizeof columns / sizeof *columns);
+    show_list(cli, "Observables", "observables", &shown, columns, COUNT(columns));
 }
 
 static void tell_address_counts(const struct rpc_case *casebook)
 {
-    const struct rpc_case_observable *items = casebook->observables.items;
     for (size_t i = 0; i < casebook->observables.count; i++) {
-        if (slice_equal(items[i].type, slice_of("email"))) {
+        if (slice_equal(casebook->observables.items[i].type, slice_of("email"))) {
             (void)fputs("MESSAGES counts the mail from an address, or with it as a stored "
                         "Reply-To. For the mail to it, run "
                         "`muster records search to:ADDRESS`.\n",
@@ -209,10 +209,9 @@ static void tell_address_counts(const struct rpc_case *casebook)
 
 static void tell_withheld(const struct rpc_case *casebook)
 {
-    const struct rpc_case_observable *items = casebook->observables.items;
     size_t count = 0;
     for (size_t i = 0; i < casebook->observables.count; i++) {
-        count += items[i].withheld.size > 0;
+        count += casebook->observables.items[i].withheld.size > 0;
     }
     if (count > 0) {
         (void)fprintf(stderr,
@@ -248,8 +247,8 @@ static void show_actions(struct cli *cli, struct slice id)
     } else if (kept.actions.count > 0) {
         (void)printf("\n%s\n",
                      kept.more_actions ? "The newest response actions" : "Response actions");
-        (void)output_list(cli, &rpc_pivot_answer_codec, &kept.actions, columns,
-                          sizeof columns / sizeof *columns, "");
+        (void)output_list(cli, &rpc_pivot_answer_codec, &kept.actions.any, columns, COUNT(columns),
+                          "");
     }
 }
 
@@ -282,15 +281,14 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
         {"TITLE", "title", COLUMN_TEXT},
         {"ALSO HAS", "value", COLUMN_TEXT},
     };
-    int exit_code =
-        output_facts(cli, &rpc_case_codec, casebook, facts, sizeof facts / sizeof *facts);
+    int exit_code = output_facts(cli, &rpc_case_codec, casebook, facts, COUNT(facts));
     if (exit_code == 0) {
         cmd_case_left_summarise(cli, casebook->id);
         show_observables(cli, casebook);
     }
-    show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
+    show_list(cli, "Notes", "notes", casebook, notes, COUNT(notes));
     show_actions(cli, casebook->id);
-    show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
+    show_list(cli, "Related cases", "related", casebook, related, COUNT(related));
     tell_address_counts(casebook);
     tell_withheld(casebook);
     return exit_code;
@@ -318,19 +316,19 @@ static int fetch_case(struct cli *cli, struct slice id, struct rpc_case *out)
 /* One page, or all as one. */
 static int read_cases(struct cli *cli, struct rpc_case_query query, struct rpc_cases *out)
 {
-    struct codec_list all = {0};
+    union list_of_rpc_case_brief all = {0};
     for (;;) {
         *out = (struct rpc_cases){0};
         const int exit_code = cli_call(cli, RPC_CASE_LIST, &query, out);
         if (exit_code != 0 || !cmd_wants_all(cli)) {
             return exit_code;
         }
-        cmd_append_rows(cli, &all, out->cases, sizeof(struct rpc_case_brief));
+        cmd_append_rows(cli, &all.any, out->cases.any, sizeof(struct rpc_case_brief));
         if (!out->more || out->cases.count == 0) {
             out->cases = all;
             return 0;
         }
-        query.after = ((const struct rpc_case_brief *)all.items)[all.count - 1].id;
+        query.after = all.items[all.count - 1].id;
     }
 }
 
@@ -352,8 +350,7 @@ static int run_case_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_cases_codec, &cases, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_case_brief_codec, &cases.cases, columns,
-                            sizeof columns / sizeof *columns,
+    exit_code = output_list(cli, &rpc_case_brief_codec, &cases.cases.any, columns, COUNT(columns),
                             query.text.size > 0 ? "No matching cases."
                                                 : "There are no cases: muster case create TITLE");
     if (cases.more) {
@@ -621,8 +618,8 @@ static int run_case_find(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_cloud_cases_codec, &found, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
-                            sizeof columns / sizeof *columns, "Cisco XDR has no such casebook.");
+    exit_code = output_list(cli, &rpc_cloud_case_codec, &found.cases.any, columns, COUNT(columns),
+                            "Cisco XDR has no such casebook.");
     if (found.more) {
         cli_notes_more(cli, "More casebooks match. Give a longer text to find them.");
     }

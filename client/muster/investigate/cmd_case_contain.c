@@ -9,6 +9,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/random.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
@@ -68,10 +69,10 @@ static const char *safe(struct cli *cli, struct slice text)
 
 /* ---- Showing ---- */
 
-void cmd_contain_print_malware(struct cli *cli, FILE *stream, struct codec_list names)
+void cmd_contain_print_malware(struct cli *cli, FILE *stream, union codec_texts names)
 {
     for (size_t i = 0; i < names.count; i++) {
-        const struct slice name = ((const struct slice *)names.items)[i];
+        const struct slice name = names.items[i];
         (void)fprintf(stream, "%s%s%s", i == 0 ? "Threats found: " : "; ",
                       i + 1 < TRIAGE_MALWARE_MAX ? output_safe(&cli->arena, name) : "and others",
                       i + 1 == names.count ? "\n" : "");
@@ -114,10 +115,10 @@ static struct contain_item make_item(struct cli *cli, struct contain_item item,
     const struct slice detail = remedy_progress_detail(cli, answer);
     item.action = answer->id;
     item.state = answer->state;
-    if (slice_is(answer->state, "asked")) {
+    if (slice_is(answer->state, ACTION_STATE_ASKED)) {
         item.state = slice_of("unknown");
         item.detail = slice_of("it still waits; see `muster case progress`");
-    } else if (slice_is(answer->state, "done") && row->warns) {
+    } else if (slice_is(answer->state, ACTION_STATE_DONE) && row->warns) {
         item.detail = record_text(cli, "%.*s%s%s", SLICE_ARG(item.detail),
                                   detail.size > 0 ? "; " : "", safe(cli, detail));
     } else {
@@ -136,7 +137,7 @@ static struct slice name_copy(struct cli *cli, const struct rpc_held_copy *copy)
 
 /* Mail outside the campaign is listed only if it was chosen. `actions` are those of the planned rows, if any. */
 static struct codec_list list_items(struct cli *cli, const struct contain_choice *choice,
-                                    struct codec_list actions)
+                                    union list_of_rpc_pivot_answer actions)
 {
     const union list_of_rpc_decided_row blocks = choice->decision.blocks;
     const union list_of_rpc_decided_row copies = choice->decision.copies;
@@ -187,28 +188,26 @@ static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
         (void)printf("%s: case %s, %s\n", choice->casebook.size > 0 ? "added to" : "created",
                      safe(cli, casebook->id), safe(cli, casebook->title));
     }
-    return output_list(cli, &item_codec, &containment.items, columns,
-                       sizeof columns / sizeof columns[0], "Nothing was done at the gateways.");
+    return output_list(cli, &item_codec, &containment.items, columns, COUNT(columns),
+                       "Nothing was done at the gateways.");
 }
 
 /* The IDs hold only until a copy is deleted or released. */
 static void advise_on_unticked(struct cli *cli, const struct contain_choice *choice,
                                struct slice casebook)
 {
-    const struct rpc_wave_group *groups = choice->plan.groups.items;
     const bool has_acted = choice->decision.copy_count > 0;
     bool has_unticked = false;
     (void)fflush(stdout);
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
-        const struct rpc_wave_group *group = &groups[i];
+        const struct rpc_wave_group *group = &choice->plan.groups.items[i];
         const bool is_unticked =
             group->held > 0 && !group->nearby && !choice->decision.groups.items[i].ticked;
         has_unticked |= is_unticked;
         if (is_unticked && !has_acted && group->subjects.count > 0 && group->senders.count > 0) {
             (void)fprintf(stderr, "Not ticked: group %s, %llu held, such as \"%s\" from <%s>\n",
                           safe(cli, group->id), (unsigned long long)group->held,
-                          safe(cli, *(const struct slice *)group->subjects.items),
-                          safe(cli, *(const struct slice *)group->senders.items));
+                          safe(cli, *group->subjects.items), safe(cli, *group->senders.items));
         }
     }
     if (has_unticked) {
@@ -287,7 +286,8 @@ static int submit_choice(struct cli *cli, const struct contain_choice *choice,
     for (size_t i = 0; i < confirmed.alerts.count && !cli->json && !cli->csv; i++) {
         (void)printf("alert %llu is done\n", (unsigned long long)confirmed.alerts.items[i].number);
     }
-    if (exit_code == CLI_EXIT_WARNING && !cli->json && !slice_is(choice->choice.held, "keep")) {
+    if (exit_code == CLI_EXIT_WARNING && !cli->json &&
+        !slice_is(choice->choice.held, HELD_CHOICE_KEEP)) {
         advise_on_unticked(cli, choice, confirmed.casebook.id);
     }
     return printing != 0 ? printing : exit_code;

@@ -44,6 +44,6 @@ int cmd_contain_check_options(struct cli *cli);
 int cmd_contain(struct cli *cli, struct rpc_wave_query query);
 
 /* One line for the `malware` of a wave, unless that is empty. */
-void cmd_contain_print_malware(struct cli *cli, FILE *stream, struct codec_list names);
+void cmd_contain_print_malware(struct cli *cli, FILE *stream, union codec_texts names);
 
 #endif

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -115,7 +116,7 @@ static int print_items(struct cli *cli, const struct rpc_case_left *left)
                           group->items.count);
         }
     }
-    return output_list(cli, &codec, &list, columns, sizeof columns / sizeof *columns,
+    return output_list(cli, &codec, &list, columns, COUNT(columns),
                        left->has_campaign ? "The logs show nothing to do."
                                           : "The case has no contained campaign.");
 }

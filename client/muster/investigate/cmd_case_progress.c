@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "remedy_progress.h"
@@ -21,8 +22,7 @@ static int print_actions(struct cli *cli, struct rpc_remedy_progress *progress)
         actions[i].error = remedy_progress_detail(cli, &actions[i]);
     }
     const int exit_code = output_list(
-        cli, &rpc_pivot_answer_codec, &progress->actions, columns,
-        sizeof columns / sizeof columns[0],
+        cli, &rpc_pivot_answer_codec, &progress->actions.any, columns, COUNT(columns),
         "No containment is in progress in this case. `muster case report` tells what was done.");
     if (!cli->csv && progress->actions.count > 0) {
         (void)puts(remedy_progress_summary(cli, progress));

@@ -6,12 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
-#include "protocol/deliveries.h"
 #include "protocol/methods.h"
+#include "protocol/schema/deliveries.h"
 #include "result_text.h"
 
 struct shown_result {
@@ -60,7 +61,7 @@ static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
         }
     }
     return output_list(cli, &shown_codec, &(struct codec_list){rows, count}, columns,
-                       sizeof columns / sizeof columns[0], otherwise);
+                       COUNT(columns), otherwise);
 }
 
 static int run_delivery_search(struct cli *cli)
@@ -84,7 +85,7 @@ static int run_delivery_search(struct cli *cli)
     if (!output_json(cli, &rpc_deliveries_codec, &found, &exit_code)) {
         bool needs_address = false;
         for (size_t i = 0; search.text.size == 0 && i < found.names.count; i++) {
-            needs_address |= !((const struct rpc_delivery_name *)found.names.items)[i].sure;
+            needs_address |= !found.names.items[i].sure;
         }
         exit_code =
             show_deliveries(cli, &found,
@@ -97,7 +98,7 @@ static int run_delivery_search(struct cli *cli)
     return exit_code;
 }
 
-static int show_requests(struct cli *cli, const struct codec_list *requests)
+static int show_requests(struct cli *cli, const union list_of_rpc_release *requests)
 {
     const struct rpc_release *all = requests->items;
     for (size_t i = 0; i < requests->count; i++) {
@@ -112,8 +113,8 @@ static int show_requests(struct cli *cli, const struct codec_list *requests)
         {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_TEXT},
         {"BY", "done_by", COLUMN_TEXT},   {"REASON", "reason", COLUMN_TEXT},
     };
-    return output_list(cli, &rpc_release_codec, requests, columns,
-                       sizeof columns / sizeof columns[0], "Nobody has asked for a release.");
+    return output_list(cli, &rpc_release_codec, &requests->any, columns, COUNT(columns),
+                       "Nobody has asked for a release.");
 }
 
 static int run_delivery_ask(struct cli *cli)
@@ -131,7 +132,7 @@ static int run_delivery_ask(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_release_codec, &request, &exit_code)) {
         return exit_code;
     }
-    return show_requests(cli, &(struct codec_list){&request, 1});
+    return show_requests(cli, &(union list_of_rpc_release){.items = &request, .count = 1});
 }
 
 static int run_delivery_requests(struct cli *cli)

@@ -6,11 +6,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
-#include "protocol/mailbox_messages.h"
 #include "protocol/methods.h"
+#include "protocol/schema/mailbox.h"
 
 static int show_mailbox(struct cli *cli, const void *result, bool compact)
 {
@@ -36,10 +37,9 @@ static int show_mailbox(struct cli *cli, const void *result, bool compact)
         return 0;
     }
     int exit_code = output_facts(cli, &rpc_mailbox_settings_codec, &mailbox->settings, settings,
-                                 sizeof settings / sizeof settings[0]);
+                                 COUNT(settings));
     if (exit_code == 0) {
-        exit_code = output_facts(cli, &rpc_mailbox_codec, mailbox, counts,
-                                 sizeof counts / sizeof counts[0]);
+        exit_code = output_facts(cli, &rpc_mailbox_codec, mailbox, counts, COUNT(counts));
     }
     if (mailbox->failure.text.size > 0) {
         (void)printf("The last attempt failed: %s\n",

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/random.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
@@ -24,7 +25,7 @@
 #define MENU_PATIENCE_MS 65000U
 #define OBSERVE_PATIENCE_MS 95000U
 
-#define COLUMNS(columns) (columns), sizeof(columns) / sizeof((columns)[0])
+#define COLUMNS(columns) (columns), COUNT(columns)
 
 static void be_patient(struct cli *cli, uint64_t patience_ms)
 {
@@ -65,7 +66,7 @@ static bool is_restored(struct cli *cli)
         return false;
     }
     for (size_t i = 0; i < status.problems.count; i++) {
-        const struct rpc_problem *problem = (const struct rpc_problem *)status.problems.items + i;
+        const struct rpc_problem *problem = status.problems.items + i;
         is_found = is_found || slice_equal(problem->topic, slice_of("restored"));
     }
     return is_found;
@@ -138,7 +139,7 @@ static int run_pivot_find(struct cli *cli)
     }
     exit_code = cli_call(cli, RPC_PIVOT_FIND, &find, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_pivot_found_codec, &found, &exit_code)) {
-        exit_code = output_list(cli, &rpc_found_codec, &found.found, COLUMNS(columns),
+        exit_code = output_list(cli, &rpc_found_codec, &found.found.any, COLUMNS(columns),
                                 "No IP address, domain, URL or SHA-256 was found.");
     }
     if (found.more) {
@@ -189,7 +190,7 @@ static struct shown shown_of(struct cli *cli, const struct rpc_verdict *verdict)
     };
 }
 
-static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
+static int show_verdicts(struct cli *cli, const union list_of_rpc_verdict *verdicts)
 {
     static const struct column columns[] = {
         {"VALUE", "value", COLUMN_TEXT},
@@ -202,7 +203,7 @@ static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
     };
     struct shown *rows = arena_alloc(&cli->arena, verdicts->count, sizeof *rows);
     for (size_t i = 0; i < verdicts->count; i++) {
-        rows[i] = shown_of(cli, (const struct rpc_verdict *)verdicts->items + i);
+        rows[i] = shown_of(cli, verdicts->items + i);
     }
     const struct codec_list list = {.items = rows, .count = verdicts->count};
     return output_list(cli, &shown_codec, &list, COLUMNS(columns), "There are no verdicts.");
@@ -218,9 +219,10 @@ static int run_pivot_verdicts(struct cli *cli)
             return exit_code;
         }
     }
-    const struct rpc_pivot_ask ask = {.observables = {observables, cli->argument_count},
-                                      .again = cli_has(cli, "--again"),
-                                      .links = true};
+    const struct rpc_pivot_ask ask = {
+        .observables = {.items = observables, .count = cli->argument_count},
+        .again = cli_has(cli, "--again"),
+        .links = true};
     if (ask.again && !may_send_values(cli, observables, cli->argument_count, &exit_code)) {
         return exit_code;
     }
@@ -234,7 +236,7 @@ static int run_pivot_verdicts(struct cli *cli)
 
 /* ---- menu ---- */
 
-static int show_faults(struct cli *cli, const struct codec_list *faults)
+static int show_faults(struct cli *cli, const union list_of_rpc_pivot_fault *faults)
 {
     const struct rpc_pivot_fault *rows = faults->items;
     for (size_t i = 0; i < faults->count; i++) {
@@ -268,14 +270,14 @@ static int run_pivot_menu(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_pivot_menu_codec, &menu, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_pivot_link_codec, &menu.links, COLUMNS(links),
+    exit_code = output_list(cli, &rpc_pivot_link_codec, &menu.links.any, COLUMNS(links),
                             menu.faults.count > 0 ? "No links were received."
                                                   : "No module has a link for it.");
     (void)printf("\n");
     if (exit_code == 0 && menu.no_actions.size > 0) {
         (void)printf("No actions: %s\n", output_safe(&cli->arena, menu.no_actions));
     } else if (exit_code == 0) {
-        exit_code = output_list(cli, &rpc_pivot_action_codec, &menu.actions, COLUMNS(actions),
+        exit_code = output_list(cli, &rpc_pivot_action_codec, &menu.actions.any, COLUMNS(actions),
                                 menu.faults.count > 0 ? "No actions were received."
                                                       : "No module offers an action for it.");
     }
@@ -323,17 +325,17 @@ static int run_pivot_observe(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_pivot_report_codec, &report, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_judgement_codec, &report.judgements, COLUMNS(judgements),
+    exit_code = output_list(cli, &rpc_judgement_codec, &report.judgements.any, COLUMNS(judgements),
                             "No source has judged it.");
     if (exit_code == 0 && report.sightings.count > 0) {
         (void)printf("\n");
-        exit_code =
-            output_list(cli, &rpc_pivot_sighting_codec, &report.sightings, COLUMNS(sightings), "");
+        exit_code = output_list(cli, &rpc_pivot_sighting_codec, &report.sightings.any,
+                                COLUMNS(sightings), "");
     }
     if (exit_code == 0 && report.indicators.count > 0) {
         (void)printf("\n");
         exit_code =
-            output_list(cli, &rpc_indicator_codec, &report.indicators, COLUMNS(indicators), "");
+            output_list(cli, &rpc_indicator_codec, &report.indicators.any, COLUMNS(indicators), "");
     }
     (void)show_faults(cli, &report.faults);
     return exit_code;
@@ -354,7 +356,7 @@ static const struct column answer_columns[] = {
     {"EXPIRES", "expires_ms", COLUMN_TIME},
 };
 
-#define ANSWER_COLUMN_COUNT (sizeof(answer_columns) / sizeof(answer_columns[0]))
+#define ANSWER_COLUMN_COUNT COUNT(answer_columns)
 
 /* The field `error` of a completed action is a warning. CSV keeps the title that programs know. */
 static const char *error_title(const struct cli *cli)
@@ -417,7 +419,7 @@ int cmd_show_action(struct cli *cli, const struct rpc_pivot_answer *answer)
     if (exit_code == 0 && answer->outcomes.count > 0 &&
         !slice_equal(first->appliance, answer->module)) {
         (void)printf("\n");
-        exit_code = output_list(cli, &rpc_action_outcome_codec, &answer->outcomes,
+        exit_code = output_list(cli, &rpc_action_outcome_codec, &answer->outcomes.any,
                                 COLUMNS(outcome_columns), "");
     }
     return exit_code != 0 ? exit_code : exit_of_state(answer->state);
@@ -435,7 +437,7 @@ static void warn_of_action(struct cli *cli, const struct record_observable *obse
     const struct rpc_pivot_answer *rows = history.actions.items;
     for (size_t i = 0; is_known && i < history.actions.count; i++) {
         if (slice_equal(rows[i].module, action->module) &&
-            slice_equal(rows[i].state, slice_of("done"))) {
+            slice_equal(rows[i].state, slice_of(ACTION_STATE_DONE))) {
             (void)fprintf(stderr, "Already done: \"%s\", %s.\n",
                           output_safe(&cli->arena, rows[i].title),
                           output_time(rows[i].at_ms, time));
@@ -497,19 +499,19 @@ static int show_one_action(struct cli *cli)
 /* One page, or all as one. */
 static int read_actions(struct cli *cli, struct rpc_page query, struct rpc_pivot_answers *out)
 {
-    struct codec_list all = {0};
+    union list_of_rpc_pivot_answer all = {0};
     for (;;) {
         *out = (struct rpc_pivot_answers){0};
         const int exit_code = cli_call(cli, RPC_PIVOT_ACTIONS, &query, out);
         if (exit_code != 0 || !cmd_wants_all(cli)) {
             return exit_code;
         }
-        cmd_append_rows(cli, &all, out->actions, sizeof(struct rpc_pivot_answer));
+        cmd_append_rows(cli, &all.any, out->actions.any, sizeof(struct rpc_pivot_answer));
         if (!out->more || out->actions.count == 0) {
             out->actions = all;
             return 0;
         }
-        const struct slice id = ((const struct rpc_pivot_answer *)all.items)[all.count - 1].id;
+        const struct slice id = all.items[all.count - 1].id;
         query.after = strtoull(output_safe(&cli->arena, id), NULL, 10);
     }
 }
@@ -530,7 +532,7 @@ static int run_pivot_actions(struct cli *cli)
     }
     struct column columns[ANSWER_COLUMN_COUNT];
     title_answer_columns(cli, columns);
-    exit_code = output_list(cli, &rpc_pivot_answer_codec, &answers.actions, COLUMNS(columns),
+    exit_code = output_list(cli, &rpc_pivot_answer_codec, &answers.actions.any, COLUMNS(columns),
                             "No response actions have been requested.");
     if (answers.more) {
         const struct rpc_pivot_answer *rows = answers.actions.items;

@@ -58,7 +58,7 @@ static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message 
     return arena_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
 }
 
-static int show_messages(struct cli *cli, const struct codec_list *messages)
+static int show_messages(struct cli *cli, const union list_of_rpc_quarantine_message *messages)
 {
     const struct rpc_quarantine_message *all = messages->items;
     const bool is_header = messages->count > 0 && all[0].from_header && !cli->csv;

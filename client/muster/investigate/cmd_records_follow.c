@@ -69,7 +69,7 @@ static int search(struct follow *follow, uint64_t before, uint64_t limit, struct
 
 static uint64_t sequence_at(const struct rpc_records *page, size_t index)
 {
-    return ((const struct rpc_record *)page->records.items)[index].sequence;
+    return page->records.items[index].sequence;
 }
 
 /* The newest record before `before`, 0: there is none. */
@@ -142,7 +142,7 @@ static size_t take_new(const struct follow *follow, const struct rpc_records *pa
 {
     for (size_t i = 0; i < page->records.count && count < WINDOW; i++) {
         if (sequence_at(page, i) > follow->position) {
-            found[count] = (const struct rpc_record *)page->records.items + i;
+            found[count] = page->records.items + i;
             count++;
         }
     }

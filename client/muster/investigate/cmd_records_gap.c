@@ -3,10 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/gap_messages.h"
 #include "protocol/methods.h"
+#include "protocol/schema/gaps.h"
 
 static int run_list(struct cli *cli)
 {
@@ -23,8 +24,7 @@ static int run_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_gaps_codec, &found, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_gap_codec, &found.gaps, columns,
-                       sizeof columns / sizeof columns[0],
+    return output_list(cli, &rpc_gap_codec, &found.gaps.any, columns, COUNT(columns),
                        query.all ? "No gap is recorded." : "No gap is open.");
 }
 

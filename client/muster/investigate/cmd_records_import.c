@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -72,7 +73,7 @@ static int run_imports(struct cli *cli)
         return exit_code;
     }
     exit_code = output_list(
-        cli, &rpc_import_codec, &found.imports, columns, sizeof columns / sizeof columns[0],
+        cli, &rpc_import_codec, &found.imports.any, columns, COUNT(columns),
         "No import is recorded. For what a service has read, see `muster records undo --help`.");
     if (found.more) {
         cli_notes_more(cli, "older imports: --until TIME");
@@ -151,7 +152,7 @@ static void print_figures(const struct rpc_undone *sum, FILE *out)
     } else {
         (void)fputs("There is nothing to delete.\n", out);
     }
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (rows[i].count > 0) {
             (void)fprintf(out, "%s: %s%s\n", rows[i].title, output_count(rows[i].count, one),
                           rows[i].remark);

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
@@ -24,8 +25,6 @@
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000
 #define TEXT_SIZE_MAX 1024
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 struct slice record_text(struct cli *cli, const char *format, ...)
 {
@@ -131,11 +130,10 @@ static const struct column terminal_columns[] = {
 static bool is_rejected_on_arrival(const struct message_record *record,
                                    const struct message_outcome *outcome)
 {
-    const struct slice *accepted = record->recipients.items;
     bool is_rejected = outcome->recipient.size > 0 &&
                        message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
     for (size_t i = 0; is_rejected && i < record->recipients.count; i++) {
-        is_rejected = !slice_equal(accepted[i], outcome->recipient);
+        is_rejected = !slice_equal(record->recipients.items[i], outcome->recipient);
     }
     return is_rejected;
 }
@@ -143,9 +141,8 @@ static bool is_rejected_on_arrival(const struct message_record *record,
 /* The first recipient, or who was rejected, and how many there are beside. */
 static struct slice recipients_of(struct cli *cli, const struct message_record *record)
 {
-    const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
-    struct slice first = record->recipients.count > 0 ? recipients[0]
+    struct slice first = record->recipients.count > 0 ? record->recipients.items[0]
                          : record->outcomes.count > 0 ? outcomes[0].recipient
                                                       : (struct slice){0};
     uint64_t count = record->recipient_count;
@@ -223,12 +220,11 @@ static const struct column request_columns[] = {
 };
 #define REQUEST_SCREEN_COLUMNS 10
 
-static bool are_requests(const struct codec_list *list)
+static bool are_requests(const union list_of_rpc_record *list)
 {
-    const struct rpc_record *rows = list->items;
     bool all = list->count > 0;
     for (size_t i = 0; all && i < list->count; i++) {
-        all = record_form_of(&rows[i].record)->kind == RECORD_WEB;
+        all = record_form_of(&list->items[i].record)->kind == RECORD_WEB;
     }
     return all;
 }
@@ -242,7 +238,7 @@ struct request_row {
 /* With `continues`, here and below: more rows of a CSV file. */
 static int list_requests(struct cli *cli, const struct rpc_records *records, bool continues)
 {
-    const struct codec_list *found = &records->records;
+    const union list_of_rpc_record *found = &records->records;
     const struct codec_field lists[] = {
         CODEC_FIELD(struct request_row, 1, verdict_list, CODEC_TEXT, 0),
         CODEC_FIELD(struct request_row, 2, file_list, CODEC_TEXT, 0),
@@ -254,7 +250,7 @@ static int list_requests(struct cli *cli, const struct rpc_records *records, boo
     struct request_row *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
     bool done = rows != NULL;
     for (size_t i = 0; done && i < found->count; i++) {
-        rows[i].record = ((const struct rpc_record *)found->items)[i].record;
+        rows[i].record = found->items[i].record;
         rows[i].record.disposition = terms_result(cli, &rows[i].record);
         done = list_cell(cli, &rows[i].record, &rows[i].verdict_list, csv_verdicts) &&
                list_cell(cli, &rows[i].record, &rows[i].file_list, csv_files);
@@ -269,17 +265,16 @@ static int list_requests(struct cli *cli, const struct rpc_records *records, boo
 }
 
 /* Whether the row's message was rewritten or split, and another row shows what became of it. */
-static bool is_folded(const struct codec_list *found, const struct message_record *original)
+static bool is_folded(const union list_of_rpc_record *found, const struct message_record *original)
 {
-    const struct message_relation *relations = original->relations.items;
-    const struct rpc_record *rows = found->items;
     bool has_copy = false;
     if (!record_is_replaced(original)) {
         return false;
     }
     for (size_t i = 0; i < original->relations.count; i++) {
         for (size_t row = 0; !has_copy && row < found->count; row++) {
-            has_copy = message_leads_to(original, &relations[i], &rows[row].record);
+            has_copy = message_leads_to(original, &original->relations.items[i],
+                                        &found->items[row].record);
         }
     }
     return has_copy;
@@ -290,11 +285,12 @@ static bool is_for_people(const struct cli *cli)
     return cli->terminal && !cli->wide && !cli->csv && !cli->json;
 }
 
-static int list_for_people(struct cli *cli, const struct codec_list *found, struct found *rows)
+static int list_for_people(struct cli *cli, const union list_of_rpc_record *found,
+                           struct found *rows)
 {
     struct codec_list list = {.items = rows};
     for (size_t i = 0; i < found->count; i++) {
-        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        const struct rpc_record *row = found->items + i;
         if (row->casebook.size > 0) {
             rows[i].disposition = record_text(
                 cli, "%.*s (case %.*s)", SLICE_ARG(rows[i].disposition), SLICE_ARG(row->casebook));
@@ -309,11 +305,11 @@ static int list_for_people(struct cli *cli, const struct codec_list *found, stru
 
 static int list_messages(struct cli *cli, const struct rpc_records *records, bool continues)
 {
-    const struct codec_list *found = &records->records;
+    const union list_of_rpc_record *found = &records->records;
     struct found *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
     bool done = rows != NULL;
     for (size_t i = 0; done && i < found->count; i++) {
-        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        const struct rpc_record *row = found->items + i;
         fill_found(cli, row, &rows[i]);
         done = !cli->csv || (list_cell(cli, &row->record, &rows[i].recipient, csv_recipients) &&
                              list_cell(cli, &row->record, &rows[i].verdicts, csv_verdicts) &&
@@ -431,11 +427,11 @@ static int print_all(struct cli *cli, struct rpc_search *search)
     return exit_code;
 }
 
-static void print_terms(struct cli *cli, const struct codec_list *list)
+static void print_terms(struct cli *cli, const union list_of_rpc_term *list)
 {
     struct buffer text = {0};
     for (size_t i = 0; i < list->count; i++) {
-        const struct rpc_term *term = (const struct rpc_term *)list->items + i;
+        const struct rpc_term *term = list->items + i;
         const struct rpc_search_key *values = term->values.items;
         for (size_t k = 0; k < term->values.count; k++) {
             buffer_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
@@ -466,20 +462,22 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
     const bool is_like_option = query[0] == '-' && query[strcspn(query, ": ")] == ':';
     char count[OUTPUT_TEXT_SIZE];
     (void)fputs("  ", stderr);
-    if (slice_equal(offer->change, slice_of("near_miss"))) {
+    if (slice_equal(offer->change, slice_of(OFFER_CHANGE_NEAR_MISS))) {
         (void)fprintf(stderr, "Did you mean %s? ", value);
     }
     (void)fputs(offer->at_least ? "at least " : "", stderr);
-    if (slice_equal(offer->change, slice_of("connections"))) {
+    if (slice_equal(offer->change, slice_of(OFFER_CHANGE_CONNECTIONS))) {
         (void)fprintf(stderr, "%s rejected connection%s from %s,",
                       output_count(offer->count, count), offer->count == 1 ? "" : "s", value);
     } else {
         print_found(rpc_count_messages(offer->count, offer->requests, offer->uncounted),
                     offer->requests);
     }
-    (void)fprintf(
-        stderr, " found by: %s%s%s\n", is_like_option ? "not " : "", query + is_like_option,
-        slice_equal(offer->change, slice_of("any_time")) ? " (without --since and --until)" : "");
+    (void)fprintf(stderr, " found by: %s%s%s\n", is_like_option ? "not " : "",
+                  query + is_like_option,
+                  slice_equal(offer->change, slice_of(OFFER_CHANGE_ANY_TIME))
+                      ? " (without --since and --until)"
+                      : "");
 }
 
 /* Append a pair as a term of a text. `differs` is set if a text means something else by its key. */
@@ -553,7 +551,7 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
         print_terms(cli, &explanation.terms);
     }
     for (size_t i = 0; i < explanation.offers.count; i++) {
-        print_offer(cli, (const struct rpc_offer *)explanation.offers.items + i);
+        print_offer(cli, explanation.offers.items + i);
     }
     if (explanation.offers.count > 0 && (search->since_ms != 0 || search->until_ms != 0)) {
         (void)fputs("  Unless it says otherwise, each count is for the period that you gave.\n",
@@ -561,7 +559,7 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
     }
 }
 
-static uint64_t lowest_sequence(const struct codec_list *found)
+static uint64_t lowest_sequence(const union list_of_rpc_record *found)
 {
     const struct rpc_record *rows = found->items;
     uint64_t lowest = 0;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "appliance_label.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "cli/cli_notes.h"
@@ -21,8 +22,6 @@
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "result_text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Something that happened to one of the messages. */
 struct step {
@@ -146,7 +145,7 @@ static bool has_step(const struct steps *steps, uint64_t at_ms, struct step step
 }
 
 static void add_outcomes(struct steps *steps, const struct message_record *record,
-                         const struct codec_list *list)
+                         const union list_of_message_outcome *list)
 {
     const struct message_outcome *outcomes = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -171,7 +170,7 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
         if (!has_step(steps, at_ms, delay)) {
             add_step(steps, record, at_ms, delay);
         }
-        if (list == &record->outcomes.any) {
+        if (list == &record->outcomes) {
             step.why = slice_of("the log names no outcome");
             add_step(steps, record, record->last_ms, step);
         }
@@ -201,7 +200,8 @@ static void add_recipients(struct steps *steps, const struct message_record *rec
     }
 }
 
-static bool tells_event(const struct codec_list *list, const struct quarantine_event *event)
+static bool tells_event(const union list_of_message_outcome *list,
+                        const struct quarantine_event *event)
 {
     const struct message_outcome *outcomes = list->items;
     for (size_t i = 0; i < list->count; i++) {
@@ -230,8 +230,7 @@ static bool confirms_action(const struct message_record *record,
 static void add_actions(struct steps *steps, const struct message_record *record)
 {
     for (size_t i = 0; i < record->actions.count; i++) {
-        const struct message_action *action =
-            (const struct message_action *)record->actions.items + i;
+        const struct message_action *action = record->actions.items + i;
         struct slice why = record_text(steps->cli, "from the quarantine %.*s, with muster",
                                        SLICE_ARG(action->quarantine));
         if (action->casebook.size > 0) {
@@ -250,7 +249,7 @@ static void add_quarantine_events(struct steps *steps, const struct rpc_record *
     const struct quarantine_event *events = record->quarantine_events.items;
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
         if (!confirms_action(record, &events[i]) && !tells_event(&row->history, &events[i]) &&
-            !tells_event(&record->outcomes.any, &events[i])) {
+            !tells_event(&record->outcomes, &events[i])) {
             add_step(steps, record, events[i].at_ms,
                      (struct step){.what = events[i].action, .why = events[i].text});
         }
@@ -262,7 +261,7 @@ static uint64_t time_of(const struct message_record *record,
                         const struct message_relation *relation)
 {
     bool ended_it =
-        slice_equal(relation->relation, slice_of("rewritten_as")) &&
+        slice_equal(relation->relation, slice_of(RELATION_KIND_REWRITTEN_AS)) &&
         slice_equal(record->overall.disposition, slice_of(message_disposition_name(MESSAGE_SPLIT)));
     return ended_it ? record->overall.at_ms : record->start_ms;
 }
@@ -290,7 +289,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
     }
     add_recipients(steps, record);
     add_outcomes(steps, record, &row->history);
-    add_outcomes(steps, record, &record->outcomes.any);
+    add_outcomes(steps, record, &record->outcomes);
     if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
         add_step(steps, record, record->last_ms,
                  (struct step){.what = terms_result(steps->cli, record), .why = record->response});
@@ -369,7 +368,6 @@ static void print_details(struct cli *cli, const struct rpc_record *row)
 static void print_message(struct cli *cli, const struct rpc_record *row)
 {
     const struct message_record *record = &row->record;
-    const struct slice *verdicts = record->verdicts.items;
     const struct message_attachment *files = record->attachments.items;
     char size[OUTPUT_TEXT_SIZE];
     (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
@@ -380,7 +378,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
         (void)printf("  %s\n", output_safe(&cli->arena, result_contained_text(cli, row->casebook)));
     }
     for (size_t i = 0; i < row->results.count && !record_is_file_verdict(record); i++) {
-        const struct record_result *result = (const struct record_result *)row->results.items + i;
+        const struct record_result *result = row->results.items + i;
         const struct slice text = result_text(cli, &result->what, &result->why, result->remarks);
         (void)printf("  %s\n", output_safe(&cli->arena, text));
     }
@@ -400,7 +398,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     }
     print_details(cli, row);
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        print_fact(cli, i == 0 ? "verdicts" : "", verdicts[i]);
+        print_fact(cli, i == 0 ? "verdicts" : "", record->verdicts.items[i]);
     }
     for (size_t i = 0; i < record->attachments.count; i++) {
         print_fact(
@@ -439,12 +437,11 @@ static void print_copies(struct cli *cli, const struct rpc_record *original,
     size_t family_count = 1;
     for (size_t i = 0; i < family_count; i++) {
         const struct message_record *member = &family[i]->record;
-        const struct message_relation *relations = member->relations.items;
         if (i > 0 && !record_is_replaced(member)) {
             print_message(cli, family[i]);
         }
         for (size_t k = 0; k < member->relations.count && family_count <= COPIES_SHOWN_MAX; k++) {
-            family[family_count] = find_copy(member, &relations[k], rows, count);
+            family[family_count] = find_copy(member, &member->relations.items[k], rows, count);
             family_count += family[family_count] != NULL;
         }
     }
@@ -511,9 +508,8 @@ static void add_next_messages(struct route *route, const struct message_record *
 
 static void add_to_route(struct route *route, const struct rpc_records *records)
 {
-    const struct rpc_record *rows = records->records.items;
     for (size_t i = 0; i < records->records.count; i++) {
-        add_next_messages(route, &rows[i].record);
+        add_next_messages(route, &records->records.items[i].record);
     }
 }
 

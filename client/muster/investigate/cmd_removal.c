@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
@@ -29,7 +30,7 @@ static int exit_code_of(const struct rpc_removal *removal)
 {
     int exit_code = 0;
     for (size_t i = 0; i < removal->counts.count; i++) {
-        if (slice_is(removal->counts.items[i].state, "unknown")) {
+        if (slice_is(removal->counts.items[i].state, COPY_STATE_UNKNOWN)) {
             return CLI_EXIT_UNKNOWN;
         }
         if (removal->counts.items[i].trouble) {
@@ -144,7 +145,7 @@ static int print_copies(struct cli *cli, union list_of_rpc_mailbox_copy copies)
         {"DELIVERED", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT},
         {"SUBJECT", "subject", COLUMN_TEXT}, {"DETAIL", "detail", COLUMN_TEXT},
     };
-    return output_list(cli, &codec, &copies.any, columns, sizeof columns / sizeof columns[0],
+    return output_list(cli, &codec, &copies.any, columns, COUNT(columns),
                        "This case has removed no mail from mailboxes in the last 30 days.");
 }
 
@@ -174,10 +175,10 @@ static int exit_code_of_undo(const struct rpc_removal *removal)
     int exit_code = removal->waiting > 0 ? CLI_EXIT_UNKNOWN : 0;
     for (size_t i = 0; i < removal->counts.count; i++) {
         const struct slice state = removal->counts.items[i].state;
-        if (slice_is(state, "unknown")) {
+        if (slice_is(state, COPY_STATE_UNKNOWN)) {
             exit_code = CLI_EXIT_UNKNOWN;
-        } else if (exit_code == 0 &&
-                   (slice_is(state, "not_restored") || slice_is(state, "purged"))) {
+        } else if (exit_code == 0 && (slice_is(state, COPY_STATE_NOT_RESTORED) ||
+                                      slice_is(state, COPY_STATE_PURGED))) {
             exit_code = CLI_EXIT_WARNING;
         }
     }

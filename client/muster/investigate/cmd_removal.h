@@ -7,7 +7,7 @@
 #define CMD_REMOVAL_H
 
 #include "cli/cli.h"
-#include "protocol/mailbox_removal.h"
+#include "protocol/schema/removal.h"
 
 /* Until nothing waits, or the cluster is silent or stands still. `*out` is the last that was seen, without its copies.
  * The exit code: 0 only if each copy is where it was ordered to be. */

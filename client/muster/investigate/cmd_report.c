@@ -8,8 +8,10 @@
 #include <time.h>
 
 #include "appliance_label.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
@@ -18,8 +20,6 @@
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
 
-#define HOUR_MS UINT64_C(3600000)
-#define DAY_MS (24 * HOUR_MS)
 #define HOURLY_MAX_MS (3 * DAY_MS) /* A longer time is counted by days. */
 
 /* The next whole hour of the local clock, which in some zones is a part of an hour off UTC. */
@@ -81,7 +81,7 @@ static bool read_search(struct cli *cli, struct rpc_search *search, uint64_t *fr
 }
 
 /* Each step of the node counts for the row in which it begins. */
-static void add_to_rows(struct codec_list *rows, const struct codec_list *steps)
+static void add_to_rows(union list_of_rpc_flow_step *rows, const union list_of_rpc_flow_step *steps)
 {
     struct rpc_flow_step *row = rows->items;
     const struct rpc_flow_step *last = row + rows->count - 1;
@@ -145,7 +145,7 @@ static int count_rows(struct cli *cli, const struct rpc_flow_query *whole, uint6
         struct rpc_flow part = {0};
         query.from_ms = rows[first].at_ms;
         query.until_ms = more ? rows[next].at_ms : whole->until_ms;
-        query.step = slice_of(step_ms == DAY_MS ? "day" : "hour");
+        query.step = slice_of(step_ms == DAY_MS ? FLOW_INTERVAL_DAY : FLOW_INTERVAL_HOUR);
         int exit_code = cli_call(cli, RPC_REPORT_FLOW, &query, &part);
         if (exit_code != 0) {
             return exit_code;
@@ -186,7 +186,7 @@ static int read_flow(struct cli *cli, const struct rpc_flow_query *query, struct
 static void print_total(const struct rpc_flow *flow)
 {
     struct rpc_flow_step sum = {0};
-    add_to_rows(&(struct codec_list){&sum, 1}, &flow->steps);
+    add_to_rows(&(union list_of_rpc_flow_step){.items = &sum, .count = 1}, &flow->steps);
     const struct {
         const char *name;
         uint64_t count;
@@ -197,7 +197,7 @@ static void print_total(const struct rpc_flow *flow)
     char count[OUTPUT_TEXT_SIZE];
     const char *gap = " (";
     (void)printf("In all: %s", output_count(rpc_flow_step_total(&sum), count));
-    for (size_t i = 0; i < sizeof classes / sizeof classes[0]; i++) {
+    for (size_t i = 0; i < COUNT(classes); i++) {
         if (classes[i].count > 0) {
             (void)printf("%s%s %s", gap, output_count(classes[i].count, count), classes[i].name);
             gap = ", ";
@@ -244,7 +244,7 @@ static void point_to_newest(struct cli *cli, const char *class, uint64_t from_ms
         found.records.count == 0) {
         return;
     }
-    const uint64_t at_ms = ((const struct rpc_record *)found.records.items)->record.start_ms;
+    const uint64_t at_ms = found.records.items->record.start_ms;
     if (at_ms < from_ms || at_ms >= until_ms) {
         (void)fflush(stdout);
         (void)fprintf(stderr, "note: the newest %s record is from %s; see --since and --until\n",
@@ -254,10 +254,9 @@ static void point_to_newest(struct cli *cli, const char *class, uint64_t from_ms
 
 static bool has_mail(const struct rpc_flow *flow)
 {
-    const struct rpc_flow_step *steps = flow->steps.items;
     uint64_t sum = 0;
     for (size_t i = 0; i < flow->steps.count; i++) {
-        sum += rpc_flow_step_total(&steps[i]);
+        sum += rpc_flow_step_total(&flow->steps.items[i]);
     }
     return sum > 0;
 }
@@ -281,20 +280,22 @@ static int print_steps(struct cli *cli, const struct rpc_flow *flow)
     struct rpc_flow_step *rows = arena_alloc(&cli->arena, flow->steps.count, sizeof *rows);
     struct rpc_flow_step sum = {0};
     for (size_t i = 0; i < flow->steps.count; i++) {
-        rows[i] = ((const struct rpc_flow_step *)flow->steps.items)[i];
+        rows[i] = flow->steps.items[i];
         rows[i].refused -= cli->csv ? 0 : rows[i].stopped;
     }
-    add_to_rows(&(struct codec_list){&sum, 1}, &flow->steps);
+    add_to_rows(&(union list_of_rpc_flow_step){.items = &sum, .count = 1}, &flow->steps);
     const uint64_t sums[] = {sum.unclear, sum.threat_disarmed, sum.stopped, sum.generated};
-    const size_t optional = sizeof sums / sizeof sums[0];
-    const size_t first = sizeof columns / sizeof columns[0] - optional;
+    const size_t optional = COUNT(sums);
+    const size_t first = COUNT(columns) - optional;
     size_t count = first;
     for (size_t i = 0; i < optional; i++) {
         columns[count] = columns[first + i];
         count += sums[i] > 0;
     }
-    return output_list(cli, &rpc_flow_step_codec, &(struct codec_list){rows, flow->steps.count},
-                       columns, count, "No mail in this period.");
+    return output_list(
+        cli, &rpc_flow_step_codec,
+        &(union list_of_rpc_flow_step){.items = rows, .count = flow->steps.count}.any, columns,
+        count, "No mail in this period.");
 }
 
 /* The same search has no default period. With only --until, users expect all earlier mail, so piped output gets this
@@ -313,7 +314,8 @@ static void name_default_period(const struct cli *cli, uint64_t from_ms)
 
 static int run_report_flow(struct cli *cli)
 {
-    struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, "--serial")};
+    struct rpc_flow_query query = {.step = slice_of(FLOW_INTERVAL_HOUR),
+                                   .serial = cli_value(cli, "--serial")};
     struct rpc_flow flow = {0};
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms)) {
         return CLI_EXIT_USAGE;
@@ -377,8 +379,8 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
         CODEC_FIELD(struct top_row, 4, size, CODEC_TEXT, 0),
     };
     struct codec_field fields[CODEC_FIELDS_MAX];
-    const struct codec codec = output_extend(&rpc_top_value_codec, more, sizeof more / sizeof *more,
-                                             sizeof(struct top_row), fields);
+    const struct codec codec =
+        output_extend(&rpc_top_value_codec, more, COUNT(more), sizeof(struct top_row), fields);
     const struct rpc_top_value *values = top->values.items;
     struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
     bool has_names = false;
@@ -391,7 +393,7 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
     if (!has_names) {
         output_hide(cli, "label", columns, &count);
     }
-    if (slice_equal(query->by, slice_of("bytes"))) {
+    if (slice_equal(query->by, slice_of(TOP_ORDER_BYTES))) {
         columns[count++] =
             (struct column){"BYTES", cli->terminal && !cli->csv ? "size" : "bytes", COLUMN_TEXT};
     }
@@ -415,8 +417,7 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
 
 static void explain_shares(const struct cli *cli, const struct rpc_top *top, bool is_web)
 {
-    const struct rpc_top_value *values = top->values.items;
-    if (cli->terminal && !cli->csv && top->values.count > 0 && values[0].total != 0) {
+    if (cli->terminal && !cli->csv && top->values.count > 0 && top->values.items[0].total != 0) {
         (void)printf("A share is of the row's %s, not of all that the search finds.\n",
                      is_web ? "requests" : "mail");
     }
@@ -530,7 +531,7 @@ static int run_report_top(struct cli *cli)
         {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
     };
-    return show_top(cli, "", columns, sizeof columns / sizeof columns[0]);
+    return show_top(cli, "", columns, COUNT(columns));
 }
 
 static int run_report_web(struct cli *cli)
@@ -540,7 +541,7 @@ static int run_report_web(struct cli *cli)
         {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
         {"NAME", "label", COLUMN_TEXT},
     };
-    return show_top(cli, RECORD_DIRECTION_WEB, columns, sizeof columns / sizeof columns[0]);
+    return show_top(cli, RECORD_DIRECTION_WEB, columns, COUNT(columns));
 }
 
 #define TOP_OPTIONS                                                                                \

@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/notes.h"
 #include "cli/cli_output.h"
@@ -17,8 +18,6 @@
 #include "protocol/csv.h"
 #include "protocol/methods.h"
 #include "result_text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* ---- Who is affected ---- */
 
@@ -70,7 +69,8 @@ static int print_rows(struct cli *cli, const struct rpc_affected_list *list, boo
     }
     return count == 0
                ? 0
-               : output_list(cli, &rpc_affected_row_codec, &(struct codec_list){shown, count},
+               : output_list(cli, &rpc_affected_row_codec,
+                             &(union list_of_rpc_affected_row){.items = shown, .count = count}.any,
                              columns, COUNT(columns), "");
 }
 
@@ -96,7 +96,7 @@ static int print_list(struct cli *cli, enum affected_list which,
 }
 
 /* With one link, the lists say as much. */
-static int print_links(struct cli *cli, struct codec_list links)
+static int print_links(struct cli *cli, union list_of_rpc_affected_link links)
 {
     static const struct column columns[] = {
         {"REQUESTS", "requests", COLUMN_COUNT},
@@ -113,7 +113,7 @@ static int print_links(struct cli *cli, struct codec_list links)
         links.count = LINKS_SHOWN_MAX;
     }
     const int exit_code =
-        output_list(cli, &rpc_affected_link_codec, &links, columns, COUNT(columns), "");
+        output_list(cli, &rpc_affected_link_codec, &links.any, columns, COUNT(columns), "");
     if (has_more) {
         (void)puts("... and more");
     }
@@ -162,7 +162,7 @@ static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
 static int print_csv_list(struct cli *cli, const struct rpc_affected *first, size_t index,
                           void *query, affected_pager ask)
 {
-    const struct rpc_affected_list *list = (struct rpc_affected_list *)first->lists.items + index;
+    const struct rpc_affected_list *list = first->lists.items + index;
     int exit_code = print_csv_rows(cli, list);
     while (exit_code == 0 && list->next.size > 0) {
         struct rpc_affected page = {0};
@@ -174,7 +174,7 @@ static int print_csv_list(struct cli *cli, const struct rpc_affected *first, siz
         if (exit_code != 0 || index >= page.lists.count) {
             break;
         }
-        list = (struct rpc_affected_list *)page.lists.items + index;
+        list = page.lists.items + index;
         exit_code = print_csv_rows(cli, list);
     }
     return exit_code;
@@ -296,7 +296,7 @@ static int run_report_held(struct cli *cli)
     }
     struct place_row *rows = arena_alloc(&cli->arena, held.places.count, sizeof *rows);
     for (size_t i = 0; i < held.places.count; i++) {
-        rows[i].place = ((const struct rpc_held_place *)held.places.items)[i];
+        rows[i].place = held.places.items[i];
         rows[i].why = why_of(cli, &rows[i].place);
     }
     exit_code = output_list(cli, &codec, &(struct codec_list){rows, held.places.count}, columns,

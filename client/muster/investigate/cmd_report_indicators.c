@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/indicators.h"
 #include "cli/cli_output.h"
@@ -22,11 +23,10 @@
 #define PATIENCE_MS 30000U
 
 struct lookup {
-    /* Of struct rpc_indicator_row. */
-    struct codec_list indicators;
+    union list_of_rpc_indicator_row indicators;
     uint64_t hits;
     uint64_t unread_count;
-    struct codec_list unread;
+    union codec_texts unread;
     struct rpc_freshness freshness;
 };
 
@@ -114,7 +114,7 @@ static bool add_answer(struct lookup *lookup, const struct rpc_indicator_hits *a
     }
     lookup->unread_count += answer->unread_count;
     for (size_t i = 0; i < answer->unread.count; i++) {
-        indicator_unread_add(&lookup->unread, ((const struct slice *)answer->unread.items)[i]);
+        indicator_unread_add(&lookup->unread, answer->unread.items[i]);
     }
     rpc_freshness_merge(&lookup->freshness, answer->freshness);
     return lookup->indicators.count <= INDICATORS_MAX;
@@ -152,7 +152,7 @@ static int ask(struct cli *cli, struct rpc_indicator_query *query, struct slice 
 /* ---- Showing ---- */
 
 /* Few lists have marks, so the table has no column for them. */
-static void add_marks_to_types(struct cli *cli, struct codec_list shown)
+static void add_marks_to_types(struct cli *cli, union list_of_rpc_indicator_row shown)
 {
     struct rpc_indicator_row *rows = shown.items;
     for (size_t i = 0; i < shown.count; i++) {
@@ -174,12 +174,11 @@ static void note_unread(struct cli *cli, const struct lookup *lookup)
                   "gives as indicators can be:\n",
                   (unsigned long long)lookup->unread_count);
     for (size_t i = 0; i < lookup->unread.count; i++) {
-        (void)fprintf(stderr, "  %s\n",
-                      output_safe(&cli->arena, ((const struct slice *)lookup->unread.items)[i]));
+        (void)fprintf(stderr, "  %s\n", output_safe(&cli->arena, lookup->unread.items[i]));
     }
 }
 
-static int show_connections(struct cli *cli, struct codec_list all)
+static int show_connections(struct cli *cli, union list_of_rpc_indicator_row all)
 {
     static const struct column columns[] = {
         {"LINK", "value", COLUMN_TEXT},
@@ -187,7 +186,7 @@ static int show_connections(struct cli *cli, struct codec_list all)
     };
     const struct rpc_indicator_row *rows = all.items;
     struct rpc_indicator_row *kept = arena_alloc(&cli->arena, all.count, sizeof *kept);
-    struct codec_list shown = {kept, 0};
+    union list_of_rpc_indicator_row shown = {.items = kept, .count = 0};
     for (size_t i = 0; i < all.count; i++) {
         if (rows[i].connections > 0) {
             kept[shown.count++] = rows[i];
@@ -198,8 +197,7 @@ static int show_connections(struct cli *cli, struct codec_list all)
     }
     (void)printf(
         "\nConnected to the host; page unknown. To see who: muster report affected LINK\n");
-    return output_list(cli, &rpc_indicator_row_codec, &shown, columns,
-                       sizeof columns / sizeof *columns, "");
+    return output_list(cli, &rpc_indicator_row_codec, &shown.any, columns, COUNT(columns), "");
 }
 
 /* A table has only what was seen, or may have been; CSV and JSON have all. */
@@ -217,7 +215,7 @@ static int show(struct cli *cli, struct lookup *lookup)
     };
     struct rpc_indicator_row *rows = lookup->indicators.items;
     const size_t count = lookup->indicators.count;
-    struct codec_list shown = {rows, cli->csv ? count : 0};
+    union list_of_rpc_indicator_row shown = {.items = rows, .count = cli->csv ? count : 0};
     bool is_unsure = false;
     int exit_code = 0;
     qsort(rows, count, sizeof *rows, compare_hits);
@@ -235,9 +233,8 @@ static int show(struct cli *cli, struct lookup *lookup)
         (void)printf("Seen: %llu of %zu indicators.\n", (unsigned long long)lookup->hits, count);
     }
     if (shown.count > 0) {
-        exit_code =
-            output_list(cli, &rpc_indicator_row_codec, &shown, columns,
-                        sizeof columns / sizeof *columns - (cli->csv ? 0U : 2U + !is_unsure), "");
+        exit_code = output_list(cli, &rpc_indicator_row_codec, &shown.any, columns,
+                                COUNT(columns) - (cli->csv ? 0U : 2U + !is_unsure), "");
     }
     if (exit_code == 0 && !cli->csv) {
         exit_code = show_connections(cli, lookup->indicators);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "appliance_label.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/groups.h"
 #include "cli/cli_notes.h"
@@ -18,8 +19,6 @@
 #include "email_view.h"
 #include "protocol/mail_reader.h"
 #include "protocol/methods.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Of the wave's messages; its search lists all. */
 #define MEMBERS_SHOWN_MAX 20
@@ -49,9 +48,9 @@ static void print_title(struct cli *cli, struct slice title)
 /* ---- The question ---- */
 
 /* The words of an option. False if there are too many. */
-static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], struct codec_list *out)
+static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], union codec_texts *out)
 {
-    *out = (struct codec_list){.items = words};
+    *out = (union codec_texts){.items = words};
     for (const char *at = text != NULL ? text : ""; *(at += strspn(at, " ")) != '\0';) {
         if (out->count == TRIAGE_FEATURES_MAX) {
             return false;
@@ -66,7 +65,6 @@ static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], str
 
 static void print_contained(struct cli *cli, const struct rpc_contained *known)
 {
-    const struct coded *summary = known->summary.items;
     if (known->casebook.size == 0) {
         return;
     }
@@ -78,7 +76,7 @@ static void print_contained(struct cli *cli, const struct rpc_contained *known)
     (void)printf("  title    %s\n", output_safe(&cli->arena, known->title));
     for (size_t i = 0; i < known->summary.count; i++) {
         (void)printf("  %-8s %s\n", i == 0 ? "actions" : "",
-                     output_safe(&cli->arena, summary[i].text));
+                     output_safe(&cli->arena, known->summary.items[i].text));
     }
     (void)putchar('\n');
 }
@@ -122,7 +120,7 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
     char messages[OUTPUT_TEXT_SIZE];
     char requests[OUTPUT_TEXT_SIZE];
     struct slice why = word(reasons, feature->why);
-    if (slice_equal(feature->why, slice_of("familiar"))) {
+    if (slice_equal(feature->why, slice_of(TRIAGE_REASON_FAMILIAR))) {
         why = record_text(cli, "seen before: %s%s earlier message%s, %s request%s",
                           feature->at_least ? "at least " : "",
                           output_count(feature->earlier_messages, messages),
@@ -134,7 +132,7 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
     return record_text(cli, "%s%.*s", feature->switched ? choice : "", SLICE_ARG(why));
 }
 
-static int print_features(struct cli *cli, const struct codec_list *features)
+static int print_features(struct cli *cli, const union list_of_rpc_triage_feature *features)
 {
     static const struct column columns[] = {
         {"USED", "used", COLUMN_YES_NO},        {"INDICATOR", "kind", COLUMN_TEXT},
@@ -147,7 +145,7 @@ static int print_features(struct cli *cli, const struct codec_list *features)
         output_extend(&rpc_triage_feature_codec, &verdict, 1, sizeof(struct feature_row), fields);
     struct feature_row rows[TRIAGE_FEATURES_MAX];
     for (size_t i = 0; i < features->count; i++) {
-        rows[i].feature = ((const struct rpc_triage_feature *)features->items)[i];
+        rows[i].feature = features->items[i];
         rows[i].verdict = verdict_of(cli, &rows[i].feature);
     }
     (void)putchar('\n');
@@ -176,11 +174,11 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
     char since[CLOCK_TEXT_SIZE];
     for (; list.count < triage->members.count && list.count < MEMBERS_SHOWN_MAX; list.count++) {
         struct member_row *row = &rows[list.count];
-        row->member = ((const struct rpc_triage_member *)triage->members.items)[list.count];
+        row->member = triage->members.items[list.count];
         row->same = slice_of("");
         for (size_t i = 0; i < row->member.because.count; i++) {
             row->same = record_text(cli, "%.*s%s%.*s", SLICE_ARG(row->same), i > 0 ? ", " : "",
-                                    SLICE_ARG(((struct slice *)row->member.because.items)[i]));
+                                    SLICE_ARG(row->member.because.items[i]));
         }
     }
     (void)printf("\n%sThe campaign:%s %s since:%s\n", output_colour(cli, COLOUR_BOLD),
@@ -192,14 +190,13 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
     return exit_code;
 }
 
-static void print_guesses(const struct codec_list *guesses)
+static void print_guesses(const union list_of_rpc_triage_guess *guesses)
 {
-    const struct rpc_triage_guess *items = guesses->items;
     struct arena arena = {0};
     (void)fflush(stdout);
     for (size_t i = 0; i < guesses->count; i++) {
         struct coded guess;
-        if (triage_guess_word(&arena, &items[i], &guess)) {
+        if (triage_guess_word(&arena, &guesses->items[i], &guess)) {
             const struct coded_words words = coded_word(&arena, &guess, &cli_notes_style);
             (void)fprintf(stderr, "guess: %.*s%s%.*s\n", SLICE_ARG(words.what),
                           words.help.size > 0 ? " " : "", SLICE_ARG(words.help));

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
@@ -76,7 +77,7 @@ static int run_watch_add(struct cli *cli)
     return exit_code;
 }
 
-static void print_offers(struct cli *cli, struct codec_list list)
+static void print_offers(struct cli *cli, union list_of_rpc_watch_offer list)
 {
     const struct rpc_watch_offer *offers = list.items;
     for (size_t i = 0; i < list.count; i++) {
@@ -94,10 +95,10 @@ static int show_watches(struct cli *cli, const void *result, bool compact)
         {"ADDED", "created_ms", COLUMN_TIME},
         {"BY", "created_by", COLUMN_TEXT},
     };
-    const struct codec_list *list = &((const struct rpc_watches *)result)->watches;
+    const union list_of_rpc_watch *list = &((const struct rpc_watches *)result)->watches;
     (void)compact;
     for (size_t i = 0; i < list->count; i++) {
-        struct rpc_watch *watch = (struct rpc_watch *)list->items + i;
+        struct rpc_watch *watch = list->items + i;
         const unsigned long long count = watch->indicators;
         if (watch->case_id != 0) {
             watch->search = record_text(cli, "case %llu%s", (unsigned long long)watch->case_id,
@@ -107,7 +108,7 @@ static int show_watches(struct cli *cli, const void *result, bool compact)
         }
     }
     const int exit_code =
-        output_list(cli, &rpc_watch_codec, list, columns, sizeof columns / sizeof columns[0],
+        output_list(cli, &rpc_watch_codec, &list->any, columns, COUNT(columns),
                     "There are no watches. Delivered malware and unusual sending need none.");
     if (list->count == 0 && !cli->csv) {
         print_offers(cli, ((const struct rpc_watches *)result)->offers);

@@ -72,7 +72,7 @@ int contain_choice_read_options(struct cli *cli, struct contain_choice *choice)
                                .guessed = cli_has(cli, "--guessed"),
                                .remove_delivered = cli_has(cli, "--remove-delivered"),
                                .has_block_types = cli_has(cli, "--block")};
-    if (!texts_have(held_words, sizeof held_words / sizeof held_words[0], out->held)) {
+    if (!texts_have(held_words, COUNT(held_words), out->held)) {
         return cli_usage(cli, "--held takes delete, release or keep");
     }
     if (!read_types(cli, &out->block_types)) {
@@ -144,10 +144,9 @@ static bool is_named(const struct rpc_held_copy *copy, struct slice name)
 static int tick_named(struct cli *cli, struct contain_choice *choice, struct slice name, bool is_on)
 {
     const struct rpc_wave_plan *plan = &choice->plan;
-    const struct rpc_wave_group *groups = plan->groups.items;
     size_t found = SIZE_MAX;
     for (size_t i = 0; i < plan->groups.count; i++) {
-        if (slice_equal(groups[i].id, name)) {
+        if (slice_equal(plan->groups.items[i].id, name)) {
             return add_tick(cli, &choice->choice, "group", i, is_on);
         }
     }

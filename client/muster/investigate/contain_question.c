@@ -45,7 +45,6 @@ static bool read_index(char **text, size_t count, size_t *out)
 
 static bool find_row(const struct contain_choice *choice, char *text, struct row *out)
 {
-    const struct rpc_wave_group *groups = choice->plan.groups.items;
     size_t position = 0;
     *out = (struct row){0};
     if (strcmp(text, "m") == 0) {
@@ -68,7 +67,8 @@ static bool find_row(const struct contain_choice *choice, char *text, struct row
         return false;
     }
     out->kind = ROW_COPY;
-    out->index = contain_choice_find_copy(choice, groups[out->group].id, position);
+    out->index =
+        contain_choice_find_copy(choice, choice->plan.groups.items[out->group].id, position);
     return out->index != SIZE_MAX && *text == '\0';
 }
 

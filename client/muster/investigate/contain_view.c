@@ -21,7 +21,7 @@ static const char *safe(struct cli *cli, struct slice text)
 }
 
 /* `texts` are the first of `count`. */
-static void print_examples(struct cli *cli, const char *label, struct codec_list texts,
+static void print_examples(struct cli *cli, const char *label, union codec_texts texts,
                            uint64_t count)
 {
     const struct slice *items = texts.items;
@@ -39,9 +39,9 @@ static void print_exit(const struct rpc_wave_group *group)
 {
     char time[OUTPUT_TEXT_SIZE];
     const char *fate = "leaves the quarantine";
-    if (slice_equal(group->exit_action, slice_of("release"))) {
+    if (slice_equal(group->exit_action, slice_of(EXIT_ACTION_RELEASE))) {
         fate = "is released";
-    } else if (slice_equal(group->exit_action, slice_of("delete"))) {
+    } else if (slice_equal(group->exit_action, slice_of(EXIT_ACTION_DELETE))) {
         fate = "is deleted";
     }
     (void)fprintf(stderr, INDENT "if left, its first copy %s at %s\n", fate,
@@ -70,13 +70,12 @@ static void print_held(struct cli *cli, struct slice held, const struct rpc_wave
 
 static void print_group(struct cli *cli, const struct contain_choice *choice, size_t index)
 {
-    const struct rpc_wave_group *group =
-        (const struct rpc_wave_group *)choice->plan.groups.items + index;
-    const struct coded *differences = group->differences.items;
+    const struct rpc_wave_group *group = choice->plan.groups.items + index;
     (void)fprintf(stderr, "\n[%c] %-3zu ", mark_group(&choice->decision.groups.items[index]),
                   index + 1);
     for (size_t i = 0; i < group->differences.count; i++) {
-        (void)fprintf(stderr, "%s%s", i > 0 ? "; " : "", safe(cli, differences[i].text));
+        (void)fprintf(stderr, "%s%s", i > 0 ? "; " : "",
+                      safe(cli, group->differences.items[i].text));
     }
     (void)fprintf(stderr, "\n" INDENT "%llu delivered, %llu held (ID %s)\n",
                   (unsigned long long)group->delivered, (unsigned long long)group->held,
@@ -89,7 +88,7 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
     print_examples(cli, "verdict:", group->findings, 0);
     if (group->held > 0) {
         print_held(cli, choice->choice.held, group);
-    } else if (group->delivered > 0 && !slice_is(choice->choice.held, "release")) {
+    } else if (group->delivered > 0 && !slice_is(choice->choice.held, HELD_CHOICE_RELEASE)) {
         (void)fputs(INDENT "a tick marks it as known phishing\n", stderr);
     }
     if (group->exit_ms != 0) {
@@ -125,9 +124,8 @@ static void print_copies(struct cli *cli, const struct contain_choice *choice, s
 
 void contain_view_print_copies(struct cli *cli, const struct contain_choice *choice, size_t index)
 {
-    const struct rpc_wave_group *groups = choice->plan.groups.items;
     print_group(cli, choice, index);
-    print_copies(cli, choice, groups[index].id, index + 1);
+    print_copies(cli, choice, choice->plan.groups.items[index].id, index + 1);
 }
 
 /* The group's copies before `end` that have this detail. */
@@ -161,8 +159,7 @@ static void print_exceptions(struct cli *cli, const struct contain_choice *choic
 struct slice contain_view_name_block(struct cli *cli, const struct contain_choice *choice,
                                      size_t index)
 {
-    const struct rpc_wave_block *block =
-        (const struct rpc_wave_block *)choice->plan.blocks.items + index;
+    const struct rpc_wave_block *block = choice->plan.blocks.items + index;
     return record_text(cli, "%s %.*s", contain_choice_kind_name(block->type),
                        SLICE_ARG(block->value));
 }
@@ -170,8 +167,7 @@ struct slice contain_view_name_block(struct cli *cli, const struct contain_choic
 struct slice contain_view_explain_block(struct cli *cli, const struct contain_choice *choice,
                                         size_t index)
 {
-    const struct rpc_wave_block *block =
-        (const struct rpc_wave_block *)choice->plan.blocks.items + index;
+    const struct rpc_wave_block *block = choice->plan.blocks.items + index;
     const struct slice reason = choice->decision.blocks.items[index].detail.text;
     char room[OUTPUT_TEXT_SIZE];
     if (block->refusal.size > 0) {
@@ -230,13 +226,12 @@ static void print_removal(struct cli *cli, const struct contain_choice *choice)
 
 void contain_view_print_ticks(struct cli *cli, const struct contain_choice *choice)
 {
-    const struct rpc_wave_group *groups = choice->plan.groups.items;
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
         if (cli_has(cli, "--copies")) {
             contain_view_print_copies(cli, choice, i);
         } else {
             print_group(cli, choice, i);
-            print_exceptions(cli, choice, groups[i].id);
+            print_exceptions(cli, choice, choice->plan.groups.items[i].id);
         }
     }
     /* A node before 0.5.0 forms no groups. */

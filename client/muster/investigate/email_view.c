@@ -37,10 +37,10 @@ static void print_rest(const struct view *view, size_t count)
 
 static void print_contents(const struct view *view, const struct rpc_reported_mail *mail)
 {
-    const struct slice *links = mail->links.items;
     const struct message_attachment *files = mail->files.items;
     for (size_t i = 0; i < mail->links.count && i < SHOWN_MAX; i++) {
-        print_line(view, i == 0 ? "links" : "", text_defang(&view->cli->arena, links[i]));
+        print_line(view, i == 0 ? "links" : "",
+                   text_defang(&view->cli->arena, mail->links.items[i]));
     }
     print_rest(view, mail->links.count);
     for (size_t i = 0; i < mail->files.count && i < SHOWN_MAX; i++) {
@@ -57,9 +57,7 @@ void email_view_print(struct cli *cli, const char *indent, const struct rpc_tria
     const struct rpc_report_comment *comments = triage->comments.items;
     const struct rpc_triage_member *message = &triage->message;
     const struct rpc_reported_mail *mail =
-        triage->reported < triage->mails.count
-            ? (const struct rpc_reported_mail *)triage->mails.items + triage->reported
-            : &none;
+        triage->reported < triage->mails.count ? triage->mails.items + triage->reported : &none;
     char time[OUTPUT_TEXT_SIZE];
     for (size_t i = 0; i < triage->comments.count; i++) {
         const struct slice text = text_defang(&cli->arena, comments[i].text);
@@ -83,8 +81,7 @@ void email_view_print(struct cli *cli, const char *indent, const struct rpc_tria
     print_line(&view, "subject", triage->found ? message->subject : mail->subject);
     print_contents(&view, mail);
     for (size_t i = 0; i < triage->scan.count; i++) {
-        print_line(&view, i == 0 ? "gateway" : "",
-                   ((const struct coded *)triage->scan.items)[i].text);
+        print_line(&view, i == 0 ? "gateway" : "", triage->scan.items[i].text);
     }
 }
 

@@ -11,11 +11,11 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "cli/cli_output.h"
 #include "protocol/import_messages.h"
 #include "protocol/retention_messages.h"
 
-#define DAY_MS UINT64_C(86400000)
 #define DATE_SIZE 10
 
 static bool has_source(const struct try_sources *sources, bool is_web)
@@ -50,7 +50,8 @@ static void print_kind(const struct rpc_retention_kind *kind, uint64_t oldest_ms
     (void)fprintf(stderr,
                   "Retention: %s kept for %llu day%s, so deleting this import's records begins on "
                   "%.*s.\n",
-                  slice_is(kind->kind, "mail") ? "mail is" : "allowed web requests are",
+                  slice_is(kind->kind, RETENTION_CLASS_MAIL) ? "mail is"
+                                                             : "allowed web requests are",
                   (unsigned long long)kind->days, kind->days == 1 ? "" : "s", DATE_SIZE,
                   output_time(due_ms, time));
 }
@@ -70,8 +71,8 @@ void import_expiry_print(struct cli *cli, const struct try_sources *sources, con
     const uint64_t oldest_ms = find_oldest_ms(&imports, run);
     const struct rpc_retention_kind *kinds = retention.kinds.items;
     for (size_t i = 0; oldest_ms != 0 && i < retention.kinds.count; i++) {
-        const bool is_web = slice_is(kinds[i].kind, "web");
-        if (kinds[i].days != 0 && (is_web || slice_is(kinds[i].kind, "mail")) &&
+        const bool is_web = slice_is(kinds[i].kind, RETENTION_CLASS_WEB);
+        if (kinds[i].days != 0 && (is_web || slice_is(kinds[i].kind, RETENTION_CLASS_MAIL)) &&
             has_source(sources, is_web)) {
             print_kind(&kinds[i], oldest_ms);
         }

@@ -18,7 +18,8 @@ int remedy_call(struct cli *cli, enum rpc_method method, const void *params, voi
     return cli_call(cli, method, params, result);
 }
 
-int remedy_call_explain_faults(struct cli *cli, const struct codec_list *faults, int exit_code)
+int remedy_call_explain_faults(struct cli *cli, const union list_of_rpc_pivot_fault *faults,
+                               int exit_code)
 {
     const struct rpc_pivot_fault *rows = faults->items;
     for (size_t i = 0; i < faults->count; i++) {

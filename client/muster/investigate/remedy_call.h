@@ -23,7 +23,8 @@ int remedy_call_act(struct cli *cli, enum rpc_method method, const void *params,
                     struct slice *request_id);
 
 /* An answer that lacks a part ends as unreachable, so that no script takes it for whole. */
-int remedy_call_explain_faults(struct cli *cli, const struct codec_list *faults, int exit_code);
+int remedy_call_explain_faults(struct cli *cli, const union list_of_rpc_pivot_fault *faults,
+                               int exit_code);
 
 /* A stranger wrote them: `margin` before each line tells them from muster's own words. */
 void remedy_call_print_headers(struct cli *cli, FILE *stream, const char *margin,

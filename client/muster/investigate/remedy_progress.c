@@ -147,8 +147,8 @@ struct slice remedy_progress_detail(struct cli *cli, const struct rpc_pivot_answ
     struct slice text = slice_of("");
     for (size_t i = 0; i < answer->outcomes.count; i++) {
         struct slice said = outcomes[i].error;
-        if (said.size == 0 && slice_is(outcomes[i].state, "done") &&
-            !slice_is(answer->state, "done")) {
+        if (said.size == 0 && slice_is(outcomes[i].state, ACTION_STATE_DONE) &&
+            !slice_is(answer->state, ACTION_STATE_DONE)) {
             said = slice_of("completed");
         }
         if (said.size > 0) {

@@ -5,14 +5,13 @@
  */
 #include "result_text.h"
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/message_actions.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_terms.h"
 #include "cmd_records_search.h"
 #include "protocol/answer_words.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice name)
 {
@@ -31,11 +30,11 @@ struct slice result_word(const struct cli *cli, const struct rpc_record *row)
                                            {"handed_on", "passed on"},
                                            {"maybe_held", "possibly held"},
                                            {"maybe_expired", "probably expired"}};
-    const struct record_result *results = row->results.items;
     /* Scripts may count on the words of what is piped. */
     for (size_t i = 0; cli->terminal && !cli->csv && i < COUNT(words); i++) {
         size_t count = 0;
-        while (count < row->results.count && slice_is(results[count].state, words[i][0])) {
+        while (count < row->results.count &&
+               slice_is(row->results.items[count].state, words[i][0])) {
             count++;
         }
         if (count > 0 && count == row->results.count) {

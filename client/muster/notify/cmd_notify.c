@@ -18,6 +18,7 @@
 #include "base/crc32c.h"
 #include "base/file.h"
 #include "base/typed_text.h"
+#include "base/units.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
@@ -37,11 +38,11 @@
 /* Messages of the watched search: so many are named, if they were stored within the hour and their
  * last line is not older than a day. An old log that is fed late raises no notice. */
 #define MATCHES_MAX 20
-#define MATCH_STORED_MS UINT64_C(3600000)
-#define MATCH_LOGGED_MS UINT64_C(86400000)
+#define MATCH_STORED_MS HOUR_MS
+#define MATCH_LOGGED_MS DAY_MS
 
 /* An open alert is reported for so long after it last changed. */
-#define ALERT_NEWS_MS UINT64_C(86400000)
+#define ALERT_NEWS_MS DAY_MS
 
 #define STATE_SIZE_MAX (16U << 20U)
 
@@ -52,7 +53,7 @@
 #define TLS_CHECK_MS 10000U
 
 /* Greylisting has ended by then. */
-#define DEFERRAL_ALARM_MS UINT64_C(3600000)
+#define DEFERRAL_ALARM_MS HOUR_MS
 
 struct state {
     struct codec_list channels; /* struct notices, by enum notice_channel */
@@ -139,10 +140,11 @@ static bool speaks_without_leader(const struct rpc_cluster_status *own)
     const struct rpc_member *members = own->members.items;
     bool first_other = true;
     for (size_t i = 0; i < own->members.count; i++) {
-        bool other = slice_equal(members[i].standing, slice_of("member")) &&
-                     !slice_equal(members[i].role, slice_of("voter"));
+        bool other = slice_equal(members[i].standing, slice_of(NODE_STANDING_MEMBER)) &&
+                     !slice_equal(members[i].role, slice_of(RAFT_ROLE_VOTER));
         if (members[i].self) {
-            return !other || first_other || !slice_equal(own->standing, slice_of("member"));
+            return !other || first_other ||
+                   !slice_equal(own->standing, slice_of(NODE_STANDING_MEMBER));
         }
         first_other = first_other && !other;
     }
@@ -174,7 +176,7 @@ static struct rpc_problem event_of(struct cli *cli, struct slice topic, struct s
     return (struct rpc_problem){
         .what = slice_cut(slice_of(output_safe(&cli->arena, what)), RPC_TEXT_SIZE_MAX),
         .remedy = slice_cut(slice_of(output_safe(&cli->arena, remedy)), RPC_TEXT_SIZE_MAX),
-        .about = slice_of("mail"),
+        .about = slice_of(PROBLEM_ABOUT_MAIL),
         .topic = topic};
 }
 
@@ -196,14 +198,16 @@ static struct slice describe_mail(struct cli *cli, const struct rpc_record *row)
     const struct record_result *results = row->results.items;
     size_t shown = 0;
     for (size_t i = 0; i < row->results.count; i++) {
-        shown = slice_equal(results[i].disposition, slice_of("delivered")) ? i : shown;
+        shown = slice_equal(results[i].disposition, slice_of(MESSAGE_DISPOSITION_DELIVERED))
+                    ? i
+                    : shown;
     }
     const struct slice result =
         results != NULL
             ? result_text(cli, &results[shown].what, &results[shown].why, results[shown].remarks)
             : record->disposition;
     const struct slice from = record->sender.size > 0 ? record->sender : record->from;
-    const bool is_clean = slice_equal(row->class, slice_of("clean")) ||
+    const bool is_clean = slice_equal(row->class, slice_of(RECORD_CLASS_CLEAN)) ||
                           slice_equal(row->class, slice_of(RECORD_CLASS_STOPPED));
     return record_text(cli, "%.*s from %.*s, \"%.*s%s\": %.*s",
                        SLICE_ARG(is_clean ? slice_of("mail") : row->class),
@@ -229,9 +233,9 @@ static struct rpc_problem event_of_alert(struct cli *cli, const struct rpc_alert
 {
     const unsigned long long number = alert->number;
     const char *advice = "";
-    if (slice_equal(alert->kind, slice_of("malware"))) {
+    if (slice_equal(alert->kind, slice_of(ALERT_KIND_MALWARE))) {
         advice = "Remove it from their mailboxes. ";
-    } else if (slice_equal(alert->kind, slice_of("account"))) {
+    } else if (slice_equal(alert->kind, slice_of(ALERT_KIND_ACCOUNT))) {
         advice = "If its owner did not send them, change its password. ";
     }
     return event_of(
@@ -243,7 +247,7 @@ static struct rpc_problem event_of_alert(struct cli *cli, const struct rpc_alert
 static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_status *status)
 {
     /* Only the first page is read, which must have the news. */
-    const struct rpc_alert_query newest = {.sort = slice_of("time")};
+    const struct rpc_alert_query newest = {.sort = slice_of(ALERT_ORDER_TIME)};
     struct rpc_alerts alerts = {0};
     struct arena arena = {0};
     struct connection_error error;
@@ -297,11 +301,11 @@ static bool event_of_reports(struct notifier *notifier, const char *kind, struct
 }
 
 /* The problems that people are shown, the events, and an event for each alert that is news. */
-static struct codec_list problems_and_alerts(struct notifier *notifier,
-                                             const struct rpc_cluster_status *status)
+static union list_of_rpc_problem problems_and_alerts(struct notifier *notifier,
+                                                     const struct rpc_cluster_status *status)
 {
     struct cli *cli = notifier->cli;
-    const struct codec_list shown = status_view_problems(cli, status);
+    const union list_of_rpc_problem shown = status_view_problems(cli, status);
     struct rpc_problem *all = arena_alloc(
         &cli->arena, shown.count + status->events.count + RPC_ALERTS_MAX + 1, sizeof *all);
     size_t count = shown.count;
@@ -309,11 +313,11 @@ static struct codec_list problems_and_alerts(struct notifier *notifier,
         memcpy(all, shown.items, count * sizeof *all);
     }
     for (size_t i = 0; i < status->events.count; i++) {
-        all[count++] = ((const struct rpc_problem *)status->events.items)[i];
+        all[count++] = status->events.items[i];
     }
     ask_for_alerts(notifier, status);
     for (size_t i = notifier->alerts.alerts.count; i-- > 0;) {
-        const struct rpc_alert *alert = (const struct rpc_alert *)notifier->alerts.alerts.items + i;
+        const struct rpc_alert *alert = notifier->alerts.alerts.items + i;
         if (is_news(alert) && alert->reports.count == 0) {
             all[count++] = event_of_alert(cli, alert);
         }
@@ -325,20 +329,20 @@ static struct codec_list problems_and_alerts(struct notifier *notifier,
                                 record_text(cli, "more than %d alerts are open", RPC_ALERTS_MAX),
                                 slice_of("`muster alert list` lists them all."));
     }
-    return (struct codec_list){all, count};
+    return (union list_of_rpc_problem){.items = all, .count = count};
 }
 
-static bool has_topic(const struct codec_list *problems, struct slice topic)
+static bool has_topic(const union list_of_rpc_problem *problems, struct slice topic)
 {
     bool found = false;
     for (size_t i = 0; i < problems->count && !found; i++) {
-        found = slice_equal(((const struct rpc_problem *)problems->items)[i].topic, topic);
+        found = slice_equal(problems->items[i].topic, topic);
     }
     return found;
 }
 
 /* Add an event for each new message of the search in the arguments. */
-static void add_matches(struct cli *cli, struct codec_list *problems)
+static void add_matches(struct cli *cli, union list_of_rpc_problem *problems)
 {
     const uint64_t now_ms = clock_now_ms();
     const size_t end = problems->count + MATCHES_MAX;
@@ -358,7 +362,7 @@ static void add_matches(struct cli *cli, struct codec_list *problems)
     }
     problems->items = all;
     for (size_t i = 0; i < page.records.count && problems->count <= end; i++) {
-        const struct rpc_record *row = (const struct rpc_record *)page.records.items + i;
+        const struct rpc_record *row = page.records.items + i;
         const struct rpc_problem event = event_of_match(cli, row);
         if (row->stored_at_ms + MATCH_STORED_MS < now_ms ||
             row->record.last_ms + MATCH_LOGGED_MS < now_ms || has_topic(problems, event.topic)) {
@@ -403,7 +407,7 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
         notifier->status = whole;
     } else if (look.speaks || !answers || speaks_without_leader(&own)) {
         explain_trouble(notifier, &error, answers);
-        look.problems = (struct codec_list){.items = &notifier->trouble, .count = 1};
+        look.problems = (union list_of_rpc_problem){.items = &notifier->trouble, .count = 1};
         look.speaks = true;
     }
     return look;

@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 static const struct {
     const char *name;
     size_t offset;
@@ -23,7 +25,7 @@ static struct status load_curl(struct curl_library *out)
 {
     void *handle = dlopen("libcurl.so.4", RTLD_NOW);
     bool good = handle != NULL;
-    for (size_t i = 0; good && i < sizeof functions / sizeof functions[0]; i++) {
+    for (size_t i = 0; good && i < COUNT(functions); i++) {
         void *function = dlsym(handle, functions[i].name);
         memcpy((char *)out + functions[i].offset, (const void *)&function, sizeof function);
         good = function != NULL;
@@ -38,7 +40,7 @@ bool notice_curl_is_local(const char *url, const char *scheme)
         return false;
     }
     const char *host = url + strlen(scheme);
-    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+    for (size_t i = 0; i < COUNT(hosts); i++) {
         const size_t size = strlen(hosts[i]);
         if (strncmp(host, hosts[i], size) == 0) {
             const char *rest = host + size;

@@ -19,16 +19,15 @@ static const struct rpc_channel *find_channel(const struct rpc_member *member, s
 struct notice_sender notice_sender_choose(const struct rpc_cluster_status *status,
                                           struct slice self, const struct rpc_channel *own)
 {
-    const struct rpc_member *members = status->members.items;
     const struct notice_sender leader = {status->leader, UINT64_MAX};
     struct notice_sender best = leader;
     int best_rank = 0;
     for (size_t i = 0; i < status->members.count; i++) {
-        const struct rpc_member *member = &members[i];
+        const struct rpc_member *member = &status->members.items[i];
         const bool leads = slice_equal(member->name, status->leader);
         const struct rpc_channel *channel =
             slice_equal(member->name, self) ? own : find_channel(member, own->name);
-        if (slice_equal(member->standing, slice_of("removed"))) {
+        if (slice_equal(member->standing, slice_of(NODE_STANDING_REMOVED))) {
             continue;
         }
         /* A leader of 0.4.0 knows of no channels, and its notifier always sends. */

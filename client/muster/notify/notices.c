@@ -8,9 +8,10 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/units.h"
 #include "notice_smtp.h"
 
-#define REMINDER_MS UINT64_C(86400000)
+#define REMINDER_MS DAY_MS
 #define BURST 6        /* Messages that may follow each other at once. */
 #define PACE_DELAYS 10 /* After a burst, one message in so many delays, unless it has a failure. */
 
@@ -67,8 +68,8 @@ static bool is_same(const struct rpc_problem *left, const struct rpc_problem *ri
 /* Something that has happened, such as delivered malware, rather than a state that ends. */
 static bool is_event(const struct notice *notice)
 {
-    return slice_equal(notice->problem.about, slice_of("mail")) ||
-           slice_equal(notice->problem.about, slice_of("event"));
+    return slice_equal(notice->problem.about, slice_of(PROBLEM_ABOUT_MAIL)) ||
+           slice_equal(notice->problem.about, slice_of(PROBLEM_ABOUT_EVENT));
 }
 
 /* An event whose text has changed is reported anew, but not at each change. */

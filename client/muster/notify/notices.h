@@ -60,7 +60,7 @@ extern const struct codec notices_codec;
 struct notices_look {
     uint64_t now_ms;
     uint64_t delay_ms;
-    struct codec_list problems; /* struct rpc_problem */
+    union list_of_rpc_problem problems;
     /* Without a name, no leader answered, so problems that are not listed may still be there. */
     struct notice_sender sender;
     bool speaks;  /* This node is the one to report. */

@@ -17,6 +17,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
@@ -102,7 +103,7 @@ static int prepare(struct setup *setup)
     }
     setup_step *const steps[] = {look, setup_open_backup, setup_ask, setup_read_password,
                                  setup_read_proxy_password};
-    for (size_t i = 0; exit_code == 0 && i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; exit_code == 0 && i < COUNT(steps); i++) {
         exit_code = steps[i](setup);
     }
     return exit_code;
@@ -135,7 +136,7 @@ static int walk(struct setup *setup, bool is_plan)
     int exit_code = 0;
     setup->is_plan = is_plan;
     setup->change_count = 0;
-    for (size_t i = 0; exit_code == 0 && i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; exit_code == 0 && i < COUNT(steps); i++) {
         if (steps[i] == look_again && is_plan && setup->is_blind) {
             (void)setup_will(setup,
                              "then set up syslog, the page, notices and the nightly backup,\n"

@@ -14,6 +14,7 @@
 #define SETUP_H
 
 #include "cli/cli.h"
+#include "protocol/schema/retention.h"
 #include "protocol/setup_messages.h"
 #include "protocol/snapshot.h"
 
@@ -26,8 +27,8 @@
 struct setup_cluster {
     struct rpc_cluster_status status;
     struct rpc_setup stored;
-    struct codec_list users;     /* struct rpc_operator */
-    struct codec_list retention; /* struct rpc_retention_kind */
+    union list_of_rpc_operator users;
+    union list_of_rpc_retention_kind retention;
 };
 
 /* Texts live in the arena of `cli`. An answer to a question is set there like an option. */

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "backup/cmd_backup_copy.h"
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
@@ -153,7 +154,7 @@ static const struct answer {
      "Name of the first administrator", setup_check_admin},
 };
 
-#define ANSWER_COUNT (sizeof answers / sizeof answers[0])
+#define ANSWER_COUNT COUNT(answers)
 
 static bool fits(const struct answer *answer, const char *text)
 {
@@ -270,7 +271,7 @@ static const char *suggest(const struct setup *setup, const char *option)
         {"--copy-to", is_new && stored->copy_to.size == 0, ""},
         {"--admin", is_new, "admin"},
     };
-    _Static_assert(sizeof rows / sizeof rows[0] == ANSWER_COUNT, "each answer has a row");
+    _Static_assert(COUNT(rows) == ANSWER_COUNT, "each answer has a row");
     size_t at = 0;
     while (at + 1 < ANSWER_COUNT && strcmp(rows[at].option, option) != 0) {
         at++;
@@ -512,7 +513,7 @@ static struct slice *find_shared(struct rpc_setup *shared, const char *option)
         {"--notify", &shared->notify},     {"--smtp", &shared->smtp},
         {"--copy-to", &shared->copy_to},   {"--page-name", &shared->page_name},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcmp(rows[i].option, option) == 0) {
             return rows[i].value;
         }

@@ -13,15 +13,15 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "setup_address.h"
 #include "setup_file.h"
 #include "setup_unit.h"
 
-#define DAY_MS UINT64_C(86400000)
 #define LIFE_MS (824 * DAY_MS) /* Apple's browsers refuse more than 825 days. */
 #define RENEWAL_MS (60 * DAY_MS)
-#define EARLIER_MS UINT64_C(3600000) /* For a browser whose clock is behind. */
+#define EARLIER_MS HOUR_MS /* For a browser whose clock is behind. */
 #define SELF_SIGNED "# Self-signed for "
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-"
 

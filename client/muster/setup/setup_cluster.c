@@ -261,9 +261,8 @@ int setup_retention(struct setup *setup)
 
 bool setup_has_admin(const struct setup *setup)
 {
-    const struct rpc_operator *users = setup->cluster.users.items;
     for (size_t i = 0; i < setup->cluster.users.count; i++) {
-        if (slice_equal(users[i].role, slice_of("admin"))) {
+        if (slice_equal(setup->cluster.users.items[i].role, slice_of(USER_ROLE_ADMIN))) {
             return true;
         }
     }
@@ -317,7 +316,7 @@ int setup_read_password(struct setup *setup)
 struct status setup_check_admin(struct setup *setup)
 {
     const struct rpc_operator *user = find_user(setup);
-    if (user == NULL || slice_equal(user->role, slice_of("admin"))) {
+    if (user == NULL || slice_equal(user->role, slice_of(USER_ROLE_ADMIN))) {
         return OK;
     }
     return fail(STATUS_REFUSED,
@@ -344,7 +343,7 @@ int setup_admin(struct setup *setup)
     }
     struct rpc_operator_added added = {0};
     const struct rpc_operator_add add = {.name = cli_value(cli, "--admin"),
-                                         .role = slice_of("admin"),
+                                         .role = slice_of(USER_ROLE_ADMIN),
                                          .web = secret_slice(&setup->password)};
     return cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
 }

@@ -320,12 +320,12 @@ static int join(struct setup *setup)
 }
 
 /* A token that was created for another node stays usable for that one. */
-static bool is_token_spare(const struct setup *setup, const struct codec_list *tokens)
+static bool is_token_spare(const struct setup *setup, const union list_of_rpc_token *tokens)
 {
     const struct rpc_token *all = tokens->items;
     for (size_t i = 0; i < tokens->count; i++) {
         if (slice_is(all[i].token_id, setup->token_id)) {
-            return slice_is(all[i].state, "usable") &&
+            return slice_is(all[i].state, JOIN_TOKEN_STATE_USABLE) &&
                    (all[i].for_name.size == 0 ||
                     slice_equal(all[i].for_name, setup->node.node_name));
         }

@@ -21,7 +21,7 @@
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
+#include "protocol/schema/recovery.h"
 #include "setup.h"
 #include "setup_file.h"
 #include "setup_unit.h"
@@ -187,7 +187,7 @@ static int take_key_off_host(struct setup *setup)
 int setup_recovery_key(struct setup *setup)
 {
     const char *named = cli_text(setup->cli, "--recovery-key");
-    if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
+    if (slice_equal(setup->cluster.status.backup.key, slice_of(SAVED_KEY_LASTING)) ||
         (named == NULL && setup->token.size > 0)) {
         if (named != NULL && (setup->is_plan || setup->is_blind)) {
             (void)fprintf(stderr,

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/address_scope.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/program.h"
 #include "base/text.h"
@@ -65,8 +66,7 @@ static struct status check_with_feed(struct setup *setup, const char *options)
     size_t count = 3;
     char *rest = NULL;
     for (const char *word = strtok_r(setup_text(setup, "%s", options), " ", &rest);
-         word != NULL && count + 1 < sizeof argv / sizeof argv[0];
-         word = strtok_r(NULL, " ", &rest)) {
+         word != NULL && count + 1 < COUNT(argv); word = strtok_r(NULL, " ", &rest)) {
         argv[count++] = word;
     }
     const struct status status = program_find("muster-feed", program);
@@ -254,7 +254,7 @@ static struct rpc_channel find_mail(const struct rpc_host *host)
 {
     const struct rpc_channel *channels = host->channels.items;
     for (size_t i = 0; i < host->channels.count; i++) {
-        if (slice_is(channels[i].name, "mail")) {
+        if (slice_is(channels[i].name, CHANNEL_NAME_MAIL)) {
             return channels[i];
         }
     }
@@ -345,7 +345,7 @@ static bool has_made_host(struct setup *setup)
 {
     static const char *const paths[] = {SETUP_FOLDER "/musterd.conf", SYSLOG_PATH, PAGE_PATH};
     struct setup_file file;
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < COUNT(paths); i++) {
         if (!failed(setup_file_read(setup, paths[i], &file)) &&
             (file.origin == SETUP_OURS || strstr(file.text, SETUP_FILE_MARK) != NULL)) {
             return true;
@@ -364,7 +364,7 @@ static bool recall_answers(struct setup *setup, struct rpc_setup *out)
     const bool was_stale = cli->stale;
     cli->stale = true;
     const bool is_known = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &setup->node, &error)) &&
-                          slice_equal(setup->node.standing, slice_of("member")) &&
+                          slice_equal(setup->node.standing, slice_of(NODE_STANDING_MEMBER)) &&
                           !failed(cli_try(cli, RPC_SETUP_SHOW, &empty, &view, &error));
     cli->stale = was_stale;
     setup->cluster.stored = view.setup;

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/appliances.h"
@@ -47,7 +48,7 @@ static const char *mark_of(const struct rpc_appliance *appliance, struct slice l
 
 static struct slice join_logs(struct arena *arena, const struct rpc_appliance *appliance)
 {
-    const struct codec_list *logs = &appliance->logs;
+    const union codec_texts *logs = &appliance->logs;
     const struct slice *names = logs->items;
     struct buffer text = {0};
     for (size_t i = 0; i < logs->count; i++) {
@@ -85,7 +86,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
         {"RECORDS/H", "records_last_hour", COLUMN_COUNT},
         {"NOT UNDERSTOOD", "not_understood", COLUMN_TEXT},
     };
-    const struct codec_list *list = &((const struct rpc_appliances *)result)->appliances;
+    const union list_of_rpc_appliance *list = &((const struct rpc_appliances *)result)->appliances;
     const struct rpc_appliance *appliances = list->items;
     struct row rows[RPC_APPLIANCES_MAX];
     (void)compact;
@@ -101,7 +102,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
         };
     }
     return output_list(cli, &row_codec, &(struct codec_list){.items = rows, .count = list->count},
-                       columns, sizeof(columns) / sizeof(columns[0]),
+                       columns, COUNT(columns),
                        "No appliance is known. Each is listed when its log arrives.");
 }
 

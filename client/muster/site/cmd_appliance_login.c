@@ -5,10 +5,11 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/entries.h"
 #include "protocol/methods.h"
+#include "protocol/schema/entries.h"
 
 /* The leader logs in to the appliance meanwhile. */
 #define VISIT_PATIENCE_MS 30000U
@@ -48,14 +49,14 @@ static int show_entries(struct cli *cli, const void *result, bool compact)
         {"ACCEPTED", "accepted", COLUMN_TEXT},
     };
     const struct rpc_entries *entries = result;
-    const struct rpc_entry *all = entries->entries.items;
     struct rpc_entry rows[RPC_ENTRIES_MAX];
     for (size_t i = 0; i < entries->entries.count; i++) {
-        rows[i] = in_words(cli, all[i]);
+        rows[i] = in_words(cli, entries->entries.items[i]);
     }
     const int exit_code =
-        output_list(cli, &rpc_entry_codec, &(struct codec_list){rows, entries->entries.count},
-                    columns, sizeof(columns) / sizeof(columns[0]),
+        output_list(cli, &rpc_entry_codec,
+                    &(union list_of_rpc_entry){.items = rows, .count = entries->entries.count}.any,
+                    columns, COUNT(columns),
                     "muster logs in to no appliance: registrations are recorded, not verified. See "
                     "`muster appliance login add`.");
     if (!compact && !cli->csv && entries->public_key.size > 0) {
@@ -234,7 +235,7 @@ static void explain_stop(const struct rpc_entry *entry)
     }
 }
 
-static int print_needs(struct cli *cli, const struct codec_list *needs)
+static int print_needs(struct cli *cli, const union list_of_rpc_entry_need *needs)
 {
     static const struct column columns[] = {
         {"NEEDED", "name", COLUMN_TEXT},
@@ -245,15 +246,13 @@ static int print_needs(struct cli *cli, const struct codec_list *needs)
         return 0;
     }
     (void)printf("\n");
-    return output_list(cli, &rpc_entry_need_codec, needs, columns,
-                       sizeof(columns) / sizeof(columns[0]), "");
+    return output_list(cli, &rpc_entry_need_codec, &needs->any, columns, COUNT(columns), "");
 }
 
-static bool has_need(const struct codec_list *needs, const char *state)
+static bool has_need(const union list_of_rpc_entry_need *needs, const char *state)
 {
-    const struct rpc_entry_need *all = needs->items;
     for (size_t i = 0; i < needs->count; i++) {
-        if (slice_equal(all[i].state, slice_of(state))) {
+        if (slice_equal(needs->items[i].state, slice_of(state))) {
             return true;
         }
     }
@@ -288,7 +287,8 @@ static const char *rest_in_words(const struct rpc_entry_checked *checked)
 static int rest_exit_code(const struct cli *cli, const struct rpc_entry_checked *checked,
                           int of_output)
 {
-    if (!slice_equal(checked->entry.rest, slice_of("ok")) || has_need(&checked->needs, "failed")) {
+    if (!slice_equal(checked->entry.rest, slice_of(LOGIN_REST_OK)) ||
+        has_need(&checked->needs, "failed")) {
         return CLI_EXIT_UNREACHABLE;
     }
     return cli_has(cli, "--exit-code") && has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING
@@ -315,7 +315,7 @@ static int run_check(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    const bool is_rest_ok = slice_equal(checked.entry.rest, slice_of("ok"));
+    const bool is_rest_ok = slice_equal(checked.entry.rest, slice_of(LOGIN_REST_OK));
     checked.transcript.size = cli_has(cli, "--transcript") ? checked.transcript.size : 0;
     if (!output_json(cli, &rpc_entry_checked_codec, &checked, &exit_code)) {
         struct rpc_entry shown = in_words(cli, checked.entry);
@@ -323,8 +323,7 @@ static int run_check(struct cli *cli)
             shown.rest = slice_of(rest_in_words(&checked));
         }
         print_transcript(cli, checked.transcript);
-        exit_code = output_facts(cli, &rpc_entry_codec, &shown, columns,
-                                 sizeof(columns) / sizeof(columns[0]));
+        exit_code = output_facts(cli, &rpc_entry_codec, &shown, columns, COUNT(columns));
         if (exit_code == 0) {
             exit_code = print_needs(cli, &checked.needs);
         }

@@ -8,13 +8,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
-#include "protocol/archiving.h"
 #include "protocol/methods.h"
 #include "protocol/retention_messages.h"
+#include "protocol/schema/archive.h"
 
 /* The node tries the archive first. */
 #define ENABLE_PATIENCE_MS 60000U
@@ -43,8 +44,7 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
         (void)printf("No archive is enabled: muster archive enable --url URL\n");
         return 0;
     }
-    return output_facts(cli, &rpc_archive_codec, archive, columns,
-                        sizeof(columns) / sizeof(columns[0]));
+    return output_facts(cli, &rpc_archive_codec, archive, columns, COUNT(columns));
 }
 
 void cmd_print_unfetched(const struct rpc_archive *archive, FILE *out)

@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include "protocol/archiving.h"
+#include "protocol/schema/archive.h"
 
 /* Nothing, unless a restore has left records that only the archive has. */
 void cmd_print_unfetched(const struct rpc_archive *archive, FILE *out);

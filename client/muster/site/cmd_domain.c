@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
@@ -35,8 +36,7 @@ static int run_domain_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_own_domains_codec, &own, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_own_domain_codec, &own.domains, columns,
-                            sizeof columns / sizeof columns[0],
+    exit_code = output_list(cli, &rpc_own_domain_codec, &own.domains.any, columns, COUNT(columns),
                             "No domain is known as your own: muster domain set DOMAIN...");
     if (own.sampled > 0 && !cli->csv) {
         (void)printf("RECEIVED: of the newest %s incoming messages that were delivered.\n",
@@ -51,7 +51,8 @@ static int run_domain_set(struct cli *cli)
     for (size_t i = 0; i < cli->argument_count; i++) {
         names[i] = cli_argument(cli, i);
     }
-    const struct rpc_domain_names params = {.domains = {names, cli->argument_count}};
+    const struct rpc_domain_names params = {
+        .domains = {.items = names, .count = cli->argument_count}};
     return cli_call(cli, RPC_DOMAIN_SET, &params, NULL);
 }
 

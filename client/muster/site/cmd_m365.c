@@ -5,11 +5,12 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/m365_messages.h"
 #include "protocol/methods.h"
+#include "protocol/schema/m365.h"
 
 /* A trial is up to nine requests, and Microsoft may throttle them. */
 #define TRIAL_PATIENCE_MS 60000U
@@ -64,7 +65,7 @@ static int show_m365(struct cli *cli, const void *result, bool compact)
     }
     if (m365->connected) {
         (void)printf("Microsoft 365 is connected.\n");
-        exit_code = output_facts(cli, &rpc_m365_codec, m365, facts, sizeof facts / sizeof facts[0]);
+        exit_code = output_facts(cli, &rpc_m365_codec, m365, facts, COUNT(facts));
     }
     if (m365->connected && !m365->moved) {
         (void)printf(

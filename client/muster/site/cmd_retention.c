@@ -7,15 +7,15 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/methods.h"
 #include "protocol/retention_messages.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 /* A kind as the table shows it. */
 struct row {
@@ -54,10 +54,10 @@ static const char *kept_text(const struct rpc_retention_kind *kind, char out[OUT
 
 static const char *limit_text(const struct rpc_retention *retention)
 {
-    if (slice_is(retention->limit, "records_max")) {
+    if (slice_is(retention->limit, RETENTION_LIMIT_RECORDS_MAX)) {
         return "under its limit on records, the store";
     }
-    return slice_is(retention->limit, "disk") ? "the disk" : "the store";
+    return slice_is(retention->limit, RETENTION_LIMIT_DISK) ? "the disk" : "the store";
 }
 
 /* A forecast is no more exact than this. */
@@ -79,17 +79,17 @@ static void print_room(const char *limit, uint64_t days)
 /* The rest of a line. */
 static void print_outlook(const struct rpc_retention *retention)
 {
-    if (slice_is(retention->outlook, "converting")) {
+    if (slice_is(retention->outlook, RETENTION_OUTLOOK_CONVERTING)) {
         (void)printf("the records of an earlier release are not counted yet\n");
         return;
     }
-    if (slice_is(retention->outlook, "unknown")) {
+    if (slice_is(retention->outlook, RETENTION_OUTLOOK_UNKNOWN)) {
         (void)printf("how many days fit is known after a day of logs\n");
         return;
     }
-    if (slice_is(retention->outlook, "fills")) {
+    if (slice_is(retention->outlook, RETENTION_OUTLOOK_FILLS)) {
         print_room(limit_text(retention), retention->full_in_days);
-    } else if (slice_is(retention->outlook, "full")) {
+    } else if (slice_is(retention->outlook, RETENTION_OUTLOOK_FULL)) {
         (void)printf("%s has no more room\n", limit_text(retention));
     } else {
         (void)printf("there is enough room for these settings\n");
@@ -124,19 +124,19 @@ static void add_reason_text(const struct rpc_retention *retention,
     const struct rpc_retention_kind *kinds = retention->kinds.items;
     char days[OUTPUT_TEXT_SIZE];
     for (size_t i = 0; i < retention->kinds.count; i++) {
-        if (slice_is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
+        if (slice_is(plan->reason, PLAN_REASON_AGE) && slice_equal(kinds[i].kind, plan->kind)) {
             buffer_print(out, "older than %s", days_text(kinds[i].days, days));
             return;
         }
     }
-    if (slice_is(plan->reason, "future")) {
+    if (slice_is(plan->reason, PLAN_REASON_FUTURE)) {
         const bool is_archived = retention->has_archive && plan->records > 0;
         buffer_print(out, "in the future by the leader's clock%s",
                      is_archived ? " (searches will not find these in the archive)" : "");
         return;
     }
     buffer_print(out, "beyond %s",
-                 slice_is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
+                 slice_is(plan->reason, PLAN_REASON_SPACE) ? "store_size_max_mib" : "records_max");
 }
 
 /* "1,200 mail records from ... to ..., older than 90 days" */
@@ -148,7 +148,7 @@ static void add_plan_text(struct cli *cli, const struct rpc_retention *retention
     char from[OUTPUT_TEXT_SIZE];
     char text[OUTPUT_TEXT_SIZE];
     const char *newest = output_time(plan->before_ms - 1, text);
-    if (slice_is(plan->reason, "future") && plan->records == 0) {
+    if (slice_is(plan->reason, PLAN_REASON_FUTURE) && plan->records == 0) {
         buffer_print(out, "no %s records, only the note that some up to %s are missing, ", kind,
                      newest);
     } else {
@@ -169,7 +169,7 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
         add_plan_text(cli, retention, &plans[i], &text);
         (void)fprintf(out, "%s %.*s\n", plans[i].waits ? "waiting " : "due     ",
                       SLICE_ARG(buffer_slice(&text)));
-        const bool is_future = slice_is(plans[i].reason, "future");
+        const bool is_future = slice_is(plans[i].reason, PLAN_REASON_FUTURE);
         any_waits = any_waits || (plans[i].waits && !is_future);
         future_waits = future_waits || (plans[i].waits && is_future);
         buffer_release(&text);
@@ -213,8 +213,7 @@ static int show_retention(struct cli *cli, const void *result, bool compact)
         };
     }
     const struct codec_list list = {.items = rows, .count = retention->kinds.count};
-    int exit_code =
-        output_list(cli, &row_codec, &list, columns, sizeof columns / sizeof columns[0], "");
+    int exit_code = output_list(cli, &row_codec, &list, columns, COUNT(columns), "");
     (void)printf("\nlimits   %s", output_size(retention->capacity, text));
     if (retention->records_max != 0) {
         (void)printf(", %s records", output_count(retention->records_max, text));
@@ -267,7 +266,7 @@ static const struct rpc_deletion_plan *find_age_plan(const struct rpc_retention 
 {
     const struct rpc_deletion_plan *plans = retention->plans.items;
     for (size_t i = 0; i < retention->plans.count; i++) {
-        if (slice_is(plans[i].reason, "age") && slice_equal(plans[i].kind, kind)) {
+        if (slice_is(plans[i].reason, PLAN_REASON_AGE) && slice_equal(plans[i].kind, kind)) {
             return &plans[i];
         }
     }
@@ -288,7 +287,7 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
         const char *joint = losses.size > 0 ? "; and " : "";
         const bool is_shorter = new[i].days != 0 && (old[i].days == 0 || new[i].days < old[i].days);
         const bool has_older =
-            slice_is(wanted->outlook, "converting") ||
+            slice_is(wanted->outlook, RETENTION_OUTLOOK_CONVERTING) ||
             (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
         if (plan != NULL && new[i].days != old[i].days && (is_shorter || !plan->waits)) {
             buffer_print(&losses, "%s", joint);
@@ -341,7 +340,7 @@ static int run_set(struct cli *cli)
         return exit_code;
     }
     const struct rpc_deletion_plan *plans = wanted.plans.items;
-    if (wanted.plans.count > 0 && slice_is(plans[0].reason, "age")) {
+    if (wanted.plans.count > 0 && slice_is(plans[0].reason, PLAN_REASON_AGE)) {
         set.shown = plans[0].id;
     }
     set.trial = false;
@@ -360,10 +359,10 @@ static bool is_selected(const struct rpc_deletion_plan *plan, struct slice word)
 {
     /* Under a clock that is behind, these are the newest records. Nobody must agree to that in passing. */
     if (word.size == 0) {
-        return !slice_is(plan->reason, "future");
+        return !slice_is(plan->reason, PLAN_REASON_FUTURE);
     }
     return slice_equal(plan->reason, word) ||
-           (slice_is(plan->reason, "age") && slice_equal(plan->kind, word));
+           (slice_is(plan->reason, PLAN_REASON_AGE) && slice_equal(plan->kind, word));
 }
 
 static bool is_reason(struct slice text)
@@ -420,7 +419,7 @@ static int run_confirm(struct cli *cli)
         exit_code = confirm_plans(cli, &retention, kind);
     }
     if (exit_code == 0 && !output_json(cli, &rpc_retention_codec, &retention, &exit_code)) {
-        const char *nothing = slice_is(retention.outlook, "converting")
+        const char *nothing = slice_is(retention.outlook, RETENTION_OUTLOOK_CONVERTING)
                                   ? "what is due is not known until the upgrade has ended"
                                   : "nothing is due to be deleted";
         if (retention.plans.count > 0) {
@@ -436,14 +435,14 @@ static int run_confirm(struct cli *cli)
 /* One page, or all as one. */
 static int read_log(struct cli *cli, struct rpc_deletion_query query, struct rpc_deletion_log *out)
 {
-    struct codec_list all = {0};
+    union list_of_rpc_deletion_line all = {0};
     for (;;) {
         *out = (struct rpc_deletion_log){0};
         const int exit_code = cli_call(cli, RPC_RETENTION_LOG, &query, out);
         if (exit_code != 0 || !cmd_wants_all(cli)) {
             return exit_code;
         }
-        cmd_append_rows(cli, &all, out->lines, sizeof(struct rpc_deletion_line));
+        cmd_append_rows(cli, &all.any, out->lines.any, sizeof(struct rpc_deletion_line));
         if (out->next == 0) {
             out->lines = all;
             return 0;
@@ -478,8 +477,8 @@ static int run_log(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_deletion_log_codec, &log, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_deletion_line_codec, &log.lines, columns,
-                            sizeof columns / sizeof columns[0], "No deletion is recorded.");
+    exit_code = output_list(cli, &rpc_deletion_line_codec, &log.lines.any, columns, COUNT(columns),
+                            "No deletion is recorded.");
     if (log.next != 0) {
         (void)fflush(stdout);
         (void)fprintf(stderr, "older lines: --before %llu\n", (unsigned long long)log.next);

@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "protocol/mail_report.h"
@@ -33,7 +34,6 @@
 #define LOOK_MS 20
 #define SPACE_MIB_MIN 128U
 #define COMPRESS_AFTER_S "30" /* Most logs are read by then; larger ones must not fill the disk. */
-#define HOUR_MS UINT64_C(3600000)
 #define DAYS_MAX (RPC_FLOW_STEPS_MAX - 2) /* Of a report, whatever the reader's zone is. */
 #define FOLDER_SIZE 80                    /* The path of a socket is short. */
 #define PATH_SIZE (FOLDER_SIZE + 24)
@@ -135,8 +135,8 @@ static bool cannot_write(struct cli *cli)
     bool is_known =
         !failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &status, &error));
     cli->stale = false;
-    return is_known &&
-           (slice_equal(status.not_storing, slice_of("disk")) || status_view_is_suspended(&status));
+    return is_known && (slice_equal(status.not_storing, slice_of(NOT_STORING_DISK)) ||
+                        status_view_is_suspended(&status));
 }
 
 static struct status fail_for_space(void)
@@ -166,7 +166,7 @@ static bool has_added_user(struct trial *trial)
     random_bytes(bytes, sizeof bytes);
     hex_encode((struct slice){.data = bytes, .size = sizeof bytes}, password);
     const struct rpc_operator_add add = {
-        .name = slice_of(USER), .role = slice_of("operator"), .web = slice_of(password)};
+        .name = slice_of(USER), .role = slice_of(USER_ROLE_OPERATOR), .web = slice_of(password)};
     const struct rpc_operator_password renew = {.name = add.name, .password = add.web};
     bool is_added = !failed(cli_try(trial->cli, RPC_OPERATOR_ADD, &add, &added, &error)) ||
                     (error.code == RPC_REFUSED && /* In a folder that was kept. */
@@ -239,7 +239,7 @@ static struct status find_period(struct trial *trial)
     if (failed(status) || newest.records.count == 0) {
         return failed(status) ? status : fail(STATUS_INVALID, "no message or request was found");
     }
-    uint64_t last_ms = ((const struct rpc_record *)newest.records.items)->record.start_ms;
+    uint64_t last_ms = newest.records.items->record.start_ms;
     trial->from_ms = last_ms / HOUR_MS * HOUR_MS;
     trial->until_ms = trial->from_ms + HOUR_MS;
     for (size_t i = 0; i < 2 && !failed(status); i++) {

@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/program.h"
 
@@ -39,7 +40,7 @@ void try_catch_signals(void)
     const struct sigaction action = {.sa_handler = on_signal};
     sigset_t caught;
     (void)sigemptyset(&caught);
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < COUNT(numbers); i++) {
         (void)sigaddset(&caught, numbers[i]);
         (void)sigaction(numbers[i], &action, NULL);
     }

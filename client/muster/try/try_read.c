@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "base/array.h"
 #include "protocol/import_messages.h"
 #include "tail/log_contents.h"
 #include "try_programs.h"
@@ -91,7 +92,7 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         "muster-feed", ignores_files ? "--ignore-other-files" : "--ignore-other-formats"};
     size_t count = 2 + naming->count;
     memcpy(argv + 2, naming->arguments, naming->count * sizeof(*argv));
-    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+    for (size_t i = 0; i < COUNT(options); i++) {
         if (options[i][1] != NULL) {
             argv[count++] = options[i][0];
             argv[count++] = options[i][1];

@@ -6,9 +6,9 @@
 #ifndef PROTOCOL_ALERT_MESSAGES_H
 #define PROTOCOL_ALERT_MESSAGES_H
 
-#include "protocol/deliveries.h"
 #include "protocol/protocol.h"
 #include "protocol/schema/alerts.h"
+#include "protocol/schema/deliveries.h"
 #include "protocol/triage.h"
 
 /* Whether the problem is delivered malware that the cluster also has alerts for. Such a problem stays in

@@ -14,6 +14,6 @@
 void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one);
 
 /* The notes that `gaps` has already, and one for each gap, in `arena`. */
-struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct arena *arena);
+union list_of_rpc_note answer_gaps_notes(const struct rpc_freshness *gaps, struct arena *arena);
 
 #endif

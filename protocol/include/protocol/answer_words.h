@@ -9,8 +9,8 @@
 #ifndef PROTOCOL_ANSWER_WORDS_H
 #define PROTOCOL_ANSWER_WORDS_H
 
-#include "protocol/deliveries.h"
 #include "protocol/methods.h"
+#include "protocol/schema/deliveries.h"
 
 /* Set `deed` and `comment_coded`, by the stored forms in catalogue/audit.txt. Either stays empty if no form fits. */
 void audit_line_word(struct rpc_audit_line *line, struct arena *arena);

@@ -25,8 +25,8 @@
 #define PROTOCOL_CONTAINMENT_H
 
 #include "protocol/alert_messages.h"
-#include "protocol/remedy_batch.h"
 #include "protocol/schema/containment.h"
+#include "protocol/schema/remedy_batch.h"
 #include "protocol/wave.h"
 
 /* The copy with this index, as struct rpc_tick counts; NULL after the last. */

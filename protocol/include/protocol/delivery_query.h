@@ -19,7 +19,7 @@
 #ifndef PROTOCOL_DELIVERY_QUERY_H
 #define PROTOCOL_DELIVERY_QUERY_H
 
-#include "protocol/deliveries.h"
+#include "protocol/schema/deliveries.h"
 
 /* Words of the question that look like a person's name. */
 struct delivery_name {

@@ -49,7 +49,7 @@ struct indicator_list {
 
 /* A line, a row of a table, or a piece of a long line. */
 struct indicator_entry {
-    struct codec_list indicators; /* struct record_observable */
+    union list_of_record_observable indicators;
     /* What looks like an indicator but is none, such as an MD5 or a mistyped address. Or empty. */
     struct slice unread;
     /* As in struct rpc_indicator_row. */
@@ -62,6 +62,6 @@ MUST_USE struct status indicator_list_next(struct indicator_list *list, struct a
                                            struct indicator_entry *out);
 
 /* Keep INDICATOR_UNREAD_MAX examples. Those with a defanged value come first, because an indicator was lost there. */
-void indicator_unread_add(struct codec_list *unread, struct slice text);
+void indicator_unread_add(union codec_texts *unread, struct slice text);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * A list of notes: what a reader must know so as not to misread an answer. answer_notes.h decides which an answer has.
  *
- * A list is a struct codec_list of struct rpc_note. Its items are never changed in place, so lists may share them.
+ * A list's items are never changed in place, so lists may share them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,17 +15,19 @@
 #define RPC_NOTES_MAX 64
 
 /* Add a note, which then lies in `arena`. A list has each code once; see note_list_merge(). */
-void note_list_add(struct codec_list *notes, struct arena *arena, const struct coded_draft *draft);
-void note_list_add_incomplete(struct codec_list *notes, struct arena *arena,
+void note_list_add(union list_of_rpc_note *notes, struct arena *arena,
+                   const struct coded_draft *draft);
+void note_list_add_incomplete(union list_of_rpc_note *notes, struct arena *arena,
                               const struct coded_draft *draft);
 
 /* Add copies of the notes of another page of the answer. Of two with one code, the list keeps the higher counts and the
  * later times, but the earlier `since`. */
-void note_list_merge(struct codec_list *notes, struct arena *arena, struct codec_list more);
+void note_list_merge(union list_of_rpc_note *notes, struct arena *arena,
+                     union list_of_rpc_note more);
 
 /* The last rows of a CSV file: a NOTE for each note, and then CSV_INCOMPLETE for each that makes the file so. False
  * when memory runs out. */
-bool note_list_csv(struct codec_list notes, struct buffer *out);
+bool note_list_csv(union list_of_rpc_note notes, struct buffer *out);
 
 /* What it says and what helps, on one line. It is not escaped. A NULL style is that of the wire. */
 struct slice note_line(const struct rpc_note *note, struct arena *arena,

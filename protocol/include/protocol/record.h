@@ -30,6 +30,7 @@
 #include "base/codec.h"
 #include "base/slice.h"
 #include "base/status.h"
+#include "base/units.h"
 #include "protocol/fact_table.h"
 #include "protocol/key_table.h"
 #include "protocol/schema/record_parts.h"
@@ -245,6 +246,7 @@ struct message_record {
     struct proxy_request request;
 };
 
+CODEC_LIST_OF(list_of_message_record, struct message_record);
 extern const struct codec message_record_codec;
 extern const struct codec message_view_codec; /* The same, with only the user of `request`. */
 
@@ -319,9 +321,9 @@ void message_record_reduce(struct message_record *record, uint64_t level);
 
 /* A delivery or an end that comes so long after a message has ended is that of another one. It is more
  * than two logs in different time zones are apart. */
-#define MESSAGE_ENDING_MAX_MS (UINT64_C(2) * 86400000)
+#define MESSAGE_ENDING_MAX_MS (2 * DAY_MS)
 
-#define MESSAGE_SILENCE_MAX_MS (UINT64_C(90) * 86400000) /* Beyond any retry, or quarantine. */
+#define MESSAGE_SILENCE_MAX_MS (90 * DAY_MS) /* Beyond any retry, or quarantine. */
 
 /* No appliance uses a MID or an ICID again so soon. */
 #define MESSAGE_SKEW_MAX_MS 30000U

@@ -6,6 +6,7 @@
 #ifndef RECORD_OUTCOME_H
 #define RECORD_OUTCOME_H
 
+#include "base/units.h"
 #include "protocol/record.h"
 
 static inline bool message_disposition_is(struct slice name, enum message_disposition disposition)
@@ -41,7 +42,7 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 
 /* A message in the delivery queue has a line at least this often: gateways retry within hours, and
  * give up after a few days. */
-#define MESSAGE_QUEUED_MAX_MS (UINT64_C(7) * 86400000)
+#define MESSAGE_QUEUED_MAX_MS (7 * DAY_MS)
 
 /* Whether the other message of the relation is a split or rewritten copy of this one. */
 bool message_relation_is_to_copy(const struct message_relation *relation);

@@ -19,16 +19,16 @@
 struct record_result delivery_result(const struct delivery *delivery);
 
 /* A list of struct record_result, with at most one for each delivery. */
-struct codec_list delivery_results(union delivery_list deliveries, struct arena *arena);
+union list_of_record_result delivery_results(union delivery_list deliveries, struct arena *arena);
 
 /* The same for the deliveries of one record, as they are now. It is never empty. */
 void record_results(const struct message_record *record, struct arena *arena,
-                    struct codec_list *out);
+                    union list_of_record_result *out);
 
 /* A list of texts: each record_verdict_class() of the record, once. */
 #define RECORD_FINDINGS_MAX MESSAGE_VERDICTS_MAX
 void record_findings(const struct message_record *record, struct arena *arena,
-                     struct codec_list *out);
+                     union codec_texts *out);
 
 /* The proxy's URL categories, in any case: "Gambling" for "IW_gamb", and back. Empty if not known. */
 struct slice web_category_name(struct slice code);

@@ -30,7 +30,7 @@ void roster_expand(struct message_record *record, struct arena *arena);
  * of `more`, a list of struct message_outcome or NULL. The order does not matter. Then settle the
  * record, and cut its outcomes. The highest numbers are left out of a roster that is too large.
  */
-void roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
-                 struct arena *arena);
+void roster_fold(struct message_record *record, struct slice other,
+                 const union list_of_message_outcome *more, struct arena *arena);
 
 #endif

@@ -24,7 +24,7 @@
 #define PROTOCOL_SEARCH_TERMS_H
 
 #include "protocol/period.h"
-#include "protocol/search_answers.h"
+#include "protocol/schema/search.h"
 
 #define SEARCH_READINGS_MAX 12
 

@@ -22,8 +22,8 @@
 
 #include "base/coded_field.h"
 #include "protocol/cases.h"
-#include "protocol/mailbox_removal.h"
 #include "protocol/remedy.h"
+#include "protocol/schema/removal.h"
 #include "protocol/schema/wave.h"
 #include "protocol/triage.h"
 

@@ -7,8 +7,8 @@
 #define STORE_ALERTS_H
 
 #include "store/alert_commands.h"
-#include "store/mailbox_commands.h"
 #include "store/schema/alerts.h"
+#include "store/schema/mailbox.h"
 #include "store/store.h"
 
 static inline bool alert_is_from_mailbox(const struct alert_view *alert)
@@ -43,11 +43,11 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
                        struct arena *arena);
 
 /* In a list of struct alert_view: the request that `ask` repeats, or NULL. */
-const struct alert_view *alert_release_find(struct codec_list alerts,
+const struct alert_view *alert_release_find(union list_of_alert_view alerts,
                                             const struct release_ask *ask);
 
 /* Whether STORE_RELEASES_MAX of them are open requests. */
-bool alert_releases_are_full(struct codec_list alerts);
+bool alert_releases_are_full(union list_of_alert_view alerts);
 
 /* Whether a done alert is a request whose message has left the quarantine or is no longer stored. */
 bool alert_release_has_ended(const struct alert_view *alert);
@@ -56,7 +56,7 @@ MUST_USE struct status store_alert_counters(struct store *store, struct alert_co
 
 /* All of them, the oldest first: a list of struct alert_view. */
 MUST_USE struct status store_alerts(struct store *store, struct arena *arena,
-                                    struct codec_list *out);
+                                    union list_of_alert_view *out);
 
 /* STATUS_NOT_FOUND. */
 MUST_USE struct status store_alert(struct store *store, struct arena *arena, uint64_t number,
@@ -64,23 +64,23 @@ MUST_USE struct status store_alert(struct store *store, struct arena *arena, uin
 
 /* The oldest first: a list of struct watch_view. */
 MUST_USE struct status store_watches(struct store *store, struct arena *arena,
-                                     struct codec_list *out);
+                                     union list_of_watch_view *out);
 
 /* ---- Of what was flushed last, from any thread ---- */
 
 /* As store_alerts(). */
 MUST_USE struct status store_flushed_alerts(struct store *store, struct arena *arena,
-                                            struct codec_list *out);
+                                            union list_of_alert_view *out);
 
 struct watched {
     struct watch_view watch;
     /* Of struct case_observable: its indicators, or the observables of its case while that is open. */
-    struct codec_list observables;
+    union list_of_case_observable observables;
 };
 
 /* `watches` gets a list of struct watched, and `alerts` what store_alerts() gives. */
 MUST_USE struct status store_watched(struct store *store, struct arena *arena,
-                                     struct codec_list *watches, struct codec_list *alerts);
+                                     struct codec_list *watches, union list_of_alert_view *alerts);
 
 /* The next records after `*sequence`, in the order of storing and without retried ones that the mark had passed: a
  * list of struct record_view. `*sequence` moves to the last one that was passed. */

@@ -6,6 +6,7 @@
 #ifndef STORE_ARCHIVE_H
 #define STORE_ARCHIVE_H
 
+#include "base/units.h"
 #include "store/retention_class.h"
 #include "store/store.h"
 
@@ -31,7 +32,7 @@ struct archive_view {
     /* The archive has messages from before this time that this cluster never had. */
     uint64_t adopted_before_ms;
     /* The ledger: of struct archive_month, the oldest first. */
-    struct codec_list months;
+    union list_of_archive_month months;
     uint64_t ledger_version;
     /* The ledger counts the records up to this sequence. 0 and false after archive_enable to another place. */
     uint64_t counted_mark;
@@ -49,7 +50,7 @@ struct archive_view {
     struct archive_gap gap;
 };
 
-#define ARCHIVE_REPAIR_LIFE_MS UINT64_C(86400000)
+#define ARCHIVE_REPAIR_LIFE_MS DAY_MS
 
 void archive_difference_add(struct archive_difference *sum, struct archive_difference more);
 
@@ -61,10 +62,10 @@ struct archive_sum {
 };
 
 /* Those that the last census did not find. */
-struct archive_sum archive_sum_absent(const struct codec_list *months);
+struct archive_sum archive_sum_absent(const union list_of_archive_month *months);
 
 /* Those that the command would let go; its `count` is not read. */
-struct archive_sum archive_sum_due(const struct codec_list *months,
+struct archive_sum archive_sum_due(const union list_of_archive_month *months,
                                    const struct archive_expire *expire);
 
 #define ARCHIVE_SUM_TEXT_SIZE 96

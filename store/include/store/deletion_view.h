@@ -51,7 +51,7 @@ MUST_USE struct status store_oldest_in_tail(struct store *store,
 
 /* The lines below `before` (0: all), the newest first: a list of struct deletion_line. */
 MUST_USE struct status store_deletion_log(struct store *store, struct arena *arena, uint64_t before,
-                                          size_t count_max, struct codec_list *out);
+                                          size_t count_max, union list_of_deletion_line *out);
 
 /* ---- From any thread, of what was flushed last ---- */
 

@@ -2,7 +2,7 @@
  * Where the logs that the cluster has read are incomplete. From level 7 on.
  *
  * A feed reports a *gap* where it has lost lines, and a *cover* where it has read every line
- * (protocol/gap_messages.h). Another reader's cover of the same log *fills* a gap from either end:
+ * (protocol/schema/gaps.schema). Another reader's cover of the same log *fills* a gap from either end:
  *   1. Receiver A is killed at 10:00 and back at 10:30. Its gap is open from 10:00 to 10:30.
  *   2. Receiver B has the cover 8:00 to 10:20, and was then killed itself. The gap is open from 10:20 to 10:30.
  *   3. An import has the cover 10:15 to 11:00. The gap is filled.
@@ -26,7 +26,7 @@
 #ifndef STORE_GAPS_H
 #define STORE_GAPS_H
 
-#include "store/gap_commands.h"
+#include "store/schema/gaps.h"
 #include "store/store.h"
 
 /* Beyond it, the oldest gap that is not open is forgotten. If all are open, the two that are closest become one. */

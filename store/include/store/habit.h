@@ -26,10 +26,12 @@
 
 #include <stdint.h>
 
+#include "base/units.h"
+
 #define HABIT_SLOTS (15 * UINT64_C(48))
 #define HABIT_LATEST 9
 #define HABIT_MISSED 4
-#define HABIT_SILENCE_MIN_MS (5 * UINT64_C(60000))
+#define HABIT_SILENCE_MIN_MS (5 * MINUTE_MS)
 /* Arrivals in so many different periods of ten minutes make a habit. */
 #define HABIT_PERIODS 6
 

@@ -46,17 +46,17 @@ MUST_USE struct status store_undone_last_ms(struct store *store, struct arena *a
 
 /* For the thread that applies: a list of struct refused_period. */
 MUST_USE struct status store_refused(struct store *store, struct arena *arena, bool is_web,
-                                     struct codec_list *out);
+                                     union list_of_refused_period *out);
 
 /* ---- From any thread, of what was flushed last ---- */
 
 MUST_USE struct status store_refused_flushed(struct store *store, struct arena *arena, bool is_web,
-                                             struct codec_list *out);
+                                             union list_of_refused_period *out);
 
 /* A list of struct import_span, the oldest first. An empty run or serial is any; with a run, marks are left out. */
 MUST_USE struct status store_import_spans(struct store *store, struct arena *arena,
                                           struct slice run, struct slice serial,
-                                          struct codec_list *out);
+                                          union list_of_import_span *out);
 
 /* The records of an appliance that were stored in a period. Bounds are included. */
 struct stored_query {

@@ -39,10 +39,10 @@ MUST_USE struct status store_leftovers_pack(struct store *store, struct slice se
 
 /* A list of struct registration_leftover, which borrows from `packed`. STATUS_INVALID for other bytes. */
 MUST_USE struct status store_leftovers_unpack(struct slice packed, struct arena *arena,
-                                              struct codec_list *out);
+                                              union list_of_registration_leftover *out);
 
 /* Take those out of the list that this state would not adopt, because it knows them. */
 MUST_USE struct status store_leftovers_filter(struct store *store, struct arena *arena,
-                                              struct codec_list *leftovers);
+                                              union list_of_registration_leftover *leftovers);
 
 #endif

@@ -7,7 +7,7 @@
 #define STORE_MAILBOX_H
 
 #include "store/alerts.h"
-#include "store/mailbox_commands.h"
+#include "store/schema/alerts.h"
 #include "store/schema/mailbox.h"
 #include "store/seal.h"
 #include "store/store.h"

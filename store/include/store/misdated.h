@@ -23,6 +23,7 @@ MUST_USE struct status store_misdated(struct store *store, struct arena *arena,
                                       struct misdated *out);
 
 /* Does one of the periods meet this one? Both times are included. */
-bool misdated_meets(const struct codec_list *periods, uint64_t since_ms, uint64_t until_ms);
+bool misdated_meets(const union list_of_misdated_period *periods, uint64_t since_ms,
+                    uint64_t until_ms);
 
 #endif

@@ -6,6 +6,7 @@
 #ifndef STORE_MOVES_H
 #define STORE_MOVES_H
 
+#include "base/units.h"
 #include "store/move_commands.h"
 #include "store/schema/moves.h"
 
@@ -14,7 +15,7 @@ struct store;
 /* Rows in all. The leader takes no order that would exceed it. */
 #define STORE_MOVES_MAX 200000
 /* A row is kept so long after its result. Microsoft keeps a removed message for 14 days, and at most for 30. */
-#define STORE_MOVE_KEPT_MS (30 * UINT64_C(86400000))
+#define STORE_MOVE_KEPT_MS (30 * DAY_MS)
 
 struct move_state_row {
     const char *name;

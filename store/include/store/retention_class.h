@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/units.h"
+
 /* Stored: never renumbered. When space is short, the highest number goes first. */
 enum retention_class {
     /* Messages, rejected connections and verdicts on files. */
@@ -27,7 +29,7 @@ enum retention_class {
 #define RETENTION_KEY_DISPOSITION 13
 #define RETENTION_KEY_CLASS 16
 
-#define RECORD_AHEAD_MS_MAX ((uint64_t)86400000)
+#define RECORD_AHEAD_MS_MAX DAY_MS
 #define RECORD_BEHIND_MS_MAX (3653 * RECORD_AHEAD_MS_MAX)
 
 /* The year 2020. A leader that stored a record earlier had no valid clock. */

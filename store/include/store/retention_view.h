@@ -13,9 +13,6 @@
 struct records_put;
 struct retention_set;
 
-#define RETENTION_HOUR_MS UINT64_C(3600000)
-#define RETENTION_DAY_MS UINT64_C(86400000)
-
 struct retention_class_view {
     /* As it was set: 0 if never, RETENTION_FOREVER, or days. */
     uint64_t days_set;

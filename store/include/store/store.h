@@ -24,6 +24,7 @@
 #ifndef STORE_STORE_H
 #define STORE_STORE_H
 
+#include "base/units.h"
 #include "store/leftover.h"
 #include "store/registration_method.h"
 #include "store/schema/actions.h"
@@ -209,7 +210,8 @@ MUST_USE struct status store_key_rotation(struct store *store, struct arena *are
                                           struct key_rotation_view *out);
 
 /* Whether the holder of this node id stands in the list, and holds the key. */
-bool key_holder_find(const struct codec_list *holders, uint64_t node_id, struct key_holder *out);
+bool key_holder_find(const union list_of_key_holder *holders, uint64_t node_id,
+                     struct key_holder *out);
 
 /* One sealed secret of the state. All of them are under the cluster's key_epoch. */
 struct sealed_view {
@@ -227,7 +229,7 @@ MUST_USE struct status store_level(struct store *store, uint64_t *out);
 
 /* All members, removed ones included, by node id: a list of struct member. */
 MUST_USE struct status store_members(struct store *store, struct arena *arena,
-                                     struct codec_list *out);
+                                     union list_of_member *out);
 MUST_USE struct status store_member(struct store *store, struct arena *arena, uint64_t node_id,
                                     struct member *out);
 
@@ -236,7 +238,7 @@ MUST_USE struct status store_member(struct store *store, struct arena *arena, ui
 uint64_t store_callers_version(const struct store *store);
 
 MUST_USE struct status store_join_tokens(struct store *store, struct arena *arena,
-                                         struct codec_list *out);
+                                         union list_of_join_token_view *out);
 MUST_USE struct status store_join_token(struct store *store, struct arena *arena,
                                         struct slice token_id, struct join_token_view *out);
 
@@ -245,7 +247,7 @@ bool registration_is_of_appliance(const struct registration_view *registration,
                                   struct slice serial);
 
 /* The member with this serial number; if there is none, the one that was removed last. NULL: neither. */
-const struct member *member_find_serial(const struct codec_list *members, struct slice serial);
+const struct member *member_find_serial(const union list_of_member *members, struct slice serial);
 
 MUST_USE struct status store_registration(struct store *store, struct arena *arena,
                                           struct registration_view *out);
@@ -253,7 +255,7 @@ MUST_USE struct status store_registration(struct store *store, struct arena *are
 bool organisation_is_known(struct slice organisation);
 
 MUST_USE struct status store_credentials(struct store *store, struct arena *arena,
-                                         struct codec_list *out);
+                                         union list_of_credential_view *out);
 /* By name; an empty name gives the selected one. STATUS_NOT_FOUND. */
 MUST_USE struct status store_credential(struct store *store, struct arena *arena, struct slice name,
                                         struct credential_view *out);
@@ -357,7 +359,7 @@ bool store_is_reindexing(struct store *store);
 struct outdated_record {
     struct record_view view;
     /* Of struct index_key, as they are stored. */
-    struct codec_list keys;
+    union list_of_index_key keys;
     /* Of these keys; 0 below STORE_LEVEL_REKEY. */
     uint64_t level;
     /* See STORE_KEY_KIND_BARE_MAX. */
@@ -405,7 +407,7 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
 
 /* A scanner's record that was stored before its message may have a time so far from the message's. */
-#define STORE_SCAN_REACH_MS UINT64_C(86400000)
+#define STORE_SCAN_REACH_MS DAY_MS
 
 /* Which records: those that fit all of it. Zero is every record. */
 struct record_query {
@@ -506,14 +508,14 @@ MUST_USE struct status store_dead_letters(struct store *store, struct arena *are
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */
 MUST_USE struct status store_actions(struct store *store, struct arena *arena, uint64_t before,
-                                     size_t count_max, struct codec_list *out);
+                                     size_t count_max, union list_of_action_view *out);
 MUST_USE struct status store_action(struct store *store, struct arena *arena, uint64_t number,
                                     struct action_view *out);
 MUST_USE struct status store_action_of_request(struct store *store, struct arena *arena,
                                                struct slice request_id, struct action_view *out);
 
 MUST_USE struct status store_operators(struct store *store, struct arena *arena,
-                                       struct codec_list *out);
+                                       union list_of_operator_view *out);
 MUST_USE struct status store_operator(struct store *store, struct arena *arena, struct slice name,
                                       struct operator_view *out);
 MUST_USE struct status store_operator_by_fingerprint(struct store *store, struct arena *arena,
@@ -555,7 +557,7 @@ struct case_filter {
 
 /* Cases by their last change, the newest first. A list of struct case_brief. */
 MUST_USE struct status store_cases(struct store *store, struct arena *arena,
-                                   const struct case_filter *filter, struct codec_list *out,
+                                   const struct case_filter *filter, union list_of_case_brief *out,
                                    bool *more);
 
 MUST_USE struct status store_open_cases(struct store *store, uint64_t *count);
@@ -579,11 +581,11 @@ MUST_USE struct status store_case_open_next(struct store *store, struct arena *a
 
 /* A list of struct case_tick_view, in the order of their keys. From any thread. */
 MUST_USE struct status store_case_ticks(struct store *store, struct arena *arena, uint64_t id,
-                                        struct codec_list *out);
+                                        union list_of_case_tick_view *out);
 
 /* The remedies that were filed with a case, the oldest first. A list of struct action_view. */
 MUST_USE struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,
-                                          struct codec_list *out);
+                                          union list_of_action_view *out);
 
 /* The current case of somebody. STATUS_NOT_FOUND if there is none, or no more. */
 MUST_USE struct status store_case_current(struct store *store, struct arena *arena,

@@ -17,7 +17,6 @@
 #include "store/schema/tenant.h"
 #include "store/seal.h"
 #include "store/store.h"
-#include "store/tenant_commands.h"
 
 struct seal_purpose tenant_seal_purpose(void);
 

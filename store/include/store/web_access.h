@@ -7,6 +7,7 @@
 #ifndef STORE_WEB_ACCESS_H
 #define STORE_WEB_ACCESS_H
 
+#include "base/units.h"
 #include "store/schema/web_access.h"
 #include "store/store.h"
 
@@ -22,11 +23,11 @@ struct proxy_enable;
 
 /* Of struct api_token_view, the oldest first. An expired one stays until it is revoked. */
 MUST_USE struct status store_api_tokens(struct store *store, struct arena *arena,
-                                        struct codec_list *out);
+                                        union list_of_api_token_view *out);
 
 /* The last STORE_API_TOKENS_MAX that were revoked, so that the access log can name one that is still tried. */
 MUST_USE struct status store_revoked_tokens(struct store *store, struct arena *arena,
-                                            struct codec_list *out);
+                                            union list_of_api_token_view *out);
 
 /* Whether the actor is a local user who has been demoted or removed. True if the state cannot be read. */
 bool store_is_former_admin(struct store *store, struct arena *arena, struct slice actor);
@@ -36,7 +37,7 @@ MUST_USE struct status store_proxy(struct store *store, struct arena *arena,
                                    struct proxy_enable *out);
 
 /* A running gateway renews its note after a day. One that was taken out of service is forgotten. */
-#define WEB_NOTE_RENEW_MS UINT64_C(86400000)
+#define WEB_NOTE_RENEW_MS DAY_MS
 #define WEB_NOTE_LIFE_MS (3 * WEB_NOTE_RENEW_MS)
 
 /* All zero if there is none of that node. */

@@ -26,6 +26,6 @@ enum widening_kind {
 
 /* Of struct widening, the oldest first. */
 MUST_USE struct status store_widenings(struct store *store, struct arena *arena,
-                                       struct codec_list *out);
+                                       union list_of_widening *out);
 
 #endif

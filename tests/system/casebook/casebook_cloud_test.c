@@ -38,7 +38,7 @@ static void begin_to_save(struct world *world)
 }
 
 /* "a b": domains a.example and b.example. */
-static struct codec_list domains(const char *letters)
+static union list_of_observable domains(const char *letters)
 {
     static struct observable items[VALUES_MAX];
     static char values[VALUES_MAX][16];
@@ -50,7 +50,7 @@ static struct codec_list domains(const char *letters)
             count++;
         }
     }
-    return (struct codec_list){.items = items, .count = count};
+    return (union list_of_observable){.items = items, .count = count};
 }
 
 static void open_case(struct world *world, const char *title, const char *letters)

@@ -365,7 +365,7 @@ static bool is_acted(struct world *world)
 static uint64_t newest_state(struct world *world, uint64_t *number)
 {
     struct arena arena = {0};
-    struct codec_list actions;
+    union list_of_action_view actions;
     CHECK_OK(store_actions(world->store, &arena, 0, 1, &actions));
     CHECK_U64(actions.count, 1);
     const struct action_view *action = actions.items;

@@ -65,9 +65,9 @@ static const struct {
     {"a header", "#Fields: timestamp x-elapsed-time c-ip", ""},
 };
 
-static struct slice text_at(const struct codec_list *list, size_t i)
+static struct slice text_at(const union codec_texts *list, size_t i)
 {
-    return i < list->count ? ((const struct slice *)list->items)[i] : (struct slice){0};
+    return i < list->count ? list->items[i] : (struct slice){0};
 }
 
 /* The cloud hears of a proxy and of where the request went, not which of our people asked. */
@@ -109,7 +109,7 @@ static struct status on_record(void *context, const struct message_record *store
         SLICE_ARG(record->response), (unsigned long long)record->size, SLICE_ARG(record->sbrs),
         SLICE_ARG(record->policy), SLICE_ARG(record->sender_group)));
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        CHECK(buffer_try_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts.any, i))));
+        CHECK(buffer_try_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts, i))));
     }
     struct slice name = file == NULL ? (struct slice){0} : file->name;
     struct slice digest = file == NULL ? (struct slice){0} : file->sha256;

@@ -52,9 +52,8 @@ static const char whole_line[] =
 
 static bool has_observable(const struct message_record *record, const char *value)
 {
-    const struct record_observable *items = record->observables.items;
     for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(items[i].value, slice_of(value))) {
+        if (slice_equal(record->observables.items[i].value, slice_of(value))) {
             return true;
         }
     }

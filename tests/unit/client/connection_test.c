@@ -21,8 +21,8 @@
 #include "base/clock.h"
 #include "base/skim.h"
 #include "protocol/methods.h"
-#include "protocol/recovery.h"
 #include "protocol/rpc_frame.h"
+#include "protocol/schema/recovery.h"
 #include "scratch.h"
 
 #define REQUESTS_MAX 128

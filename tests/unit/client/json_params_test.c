@@ -31,7 +31,7 @@ static void test_kinds(void **state)
     CHECK_U64(search.limit, 7);
     CHECK(search.newest);
     CHECK_U64(search.also.count, 1);
-    CHECK_SLICE(((const struct rpc_search_key *)search.also.items)[0].value, slice_of("5"));
+    CHECK_SLICE(search.also.items[0].value, slice_of("5"));
     CHECK_OK(json_params(&rpc_node_id_codec, slice_of("{\"node_id\":\"18446744073709551615\"}"),
                          &arena, &node));
     CHECK_U64(node.node_id, UINT64_MAX);

@@ -3,12 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "input.h"
 #include "mail_logs_harness.h"
 #include "merge_harness.h"
 #include "text_scan.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define MS_AT_TEN UINT64_C(1583143200000)
 
 /* What the feed is told. */

@@ -3,13 +3,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "input.h"
 #include "mail_logs_harness.h"
 #include "time_zone.h"
 
 #define AT "Tue Jun  3 10:00:00 2025 Info: "
 #define AT_MS UINT64_C(1748944800000)
-#define HOUR_MS UINT64_C(3600000)
 #define NEW                                                                                        \
     AT "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.4 reverse dns host a.example\n"
 #define START NEW AT "Start MID 5 ICID 7\n" AT "MID 5 ICID 7 From: <ann@example.org>\n"
@@ -146,8 +146,7 @@ static void test_shapes(void **state)
         check_text(record->sender_host, row->sender_host);
         check_text(record->subject, row->subject);
         check_text(record->request.url, row->url);
-        check_text(record->verdicts.count > 0 ? *(const struct slice *)record->verdicts.items
-                                              : slice_of(""),
+        check_text(record->verdicts.count > 0 ? *record->verdicts.items : slice_of(""),
                    row->verdict);
         CHECK_U64(row->start_ms == 0 ? 0 : record->start_ms, row->start_ms);
         harness_destroy(harness);

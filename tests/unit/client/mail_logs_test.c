@@ -56,11 +56,11 @@ static const char delivered_log[] = HEADER AT
     "MID 900 RID [0, 1] Response '2.0.0 Ok: queued'\n" AT "Message finished MID 900 done\n" AT
     "DCID 81 close\n";
 
-static void check_texts(const struct codec_list *list, const char *const *expected, size_t count)
+static void check_texts(const union codec_texts *list, const char *const *expected, size_t count)
 {
     CHECK_U64(list->count, count);
     for (size_t i = 0; i < count; i++) {
-        CHECK_SLICE(((struct slice *)list->items)[i], slice_of(expected[i]));
+        CHECK_SLICE(list->items[i], slice_of(expected[i]));
     }
 }
 
@@ -117,16 +117,14 @@ static void test_delivered(void **state)
     CHECK_U64(record->last_ms, AT_MS);
     CHECK_U64(record->revision, AT_MS);
     CHECK_U64(record->recipient_count, 2);
-    check_texts(&record->recipients.any, recipients, 2);
-    check_texts(&record->verdicts.any, verdicts, 6);
+    check_texts(&record->recipients, recipients, 2);
+    check_texts(&record->verdicts, verdicts, 6);
     check_observables(record, observables, 6);
     CHECK_U64(record->attachments.count, 1);
-    CHECK_SLICE(((struct message_attachment *)record->attachments.items)->name,
-                slice_of("a, b.pdf"));
-    CHECK_SLICE(((struct message_attachment *)record->attachments.items)->sha256, slice_of(DIGEST));
+    CHECK_SLICE(record->attachments.items->name, slice_of("a, b.pdf"));
+    CHECK_SLICE(record->attachments.items->sha256, slice_of(DIGEST));
     CHECK_U64(record->deliveries.count, 1);
-    CHECK_SLICE(((struct message_delivery *)record->deliveries.items)->address,
-                slice_of("203.0.113.9"));
+    CHECK_SLICE(record->deliveries.items->address, slice_of("203.0.113.9"));
     CHECK_U64(harness->counts.lines_unknown, 0);
     CHECK_U64(harness->counts.lines_bad, 0);
     harness_destroy(harness);

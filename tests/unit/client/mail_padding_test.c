@@ -5,10 +5,10 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "mail_logs_harness.h"
 #include "merge_harness.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define DIGEST "ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff"
 
 /* `count` lines, in which "#" is the line's number and "~" is `width` zeros. */

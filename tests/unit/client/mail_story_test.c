@@ -137,10 +137,9 @@ static void test_stories(void **state)
               buffer_try_append(&text, "", 1));
         struct harness *harness = read_log(&defaults, text.data);
         const struct message_record *record = last_of(harness, row->mid);
-        const struct message_outcome *items = record->outcomes.items;
         for (size_t j = 0; j < record->outcomes.count; j++) {
             CHECK(buffer_try_print(&outcomes, "%s%.*s", j > 0 ? " " : "",
-                                   SLICE_ARG(items[j].disposition)));
+                                   SLICE_ARG(record->outcomes.items[j].disposition)));
         }
         CHECK_SLICE(record->disposition, slice_of(row->disposition));
         CHECK_SLICE(buffer_slice(&outcomes), slice_of(row->outcomes));
@@ -190,12 +189,11 @@ static void test_relay(void **state)
         DAY(2) "MID 5 IncomingRelay(edge): Header Received found, IP 198.51.100.9 being used, SBRS -3.1\n");
     /* clang-format on */
     const struct message_record *record = harness_get(harness, 5);
-    const struct record_observable *observables = record->observables.items;
     CHECK_SLICE(record->sender_ip, slice_of("198.51.100.9"));
     CHECK_SLICE(record->relay_ip, slice_of("203.0.113.7"));
     CHECK_SLICE(record->sbrs, slice_of("-3.1"));
     CHECK_SLICE(record->sender_host, slice_of(NULL));
-    CHECK_SLICE(observables[0].value, slice_of("198.51.100.9"));
+    CHECK_SLICE(record->observables.items[0].value, slice_of("198.51.100.9"));
     harness_destroy(harness);
 }
 
@@ -361,10 +359,10 @@ static void test_quarantine_events(void **state)
     CHECK(buffer_try_append(&text, "", 1));
     struct harness *harness = read_log(&defaults, text.data);
     const struct message_record *record = last_of(harness, 5);
-    const struct quarantine_event *events = record->quarantine_events.items;
     CHECK_U64(harness->records[0].record.quarantine_events.count, MESSAGE_QUARANTINE_EVENTS_MAX);
     CHECK_U64(record->quarantine_events.count, MESSAGE_QUARANTINE_EVENTS_MAX);
-    CHECK_SLICE(events[MESSAGE_QUARANTINE_EVENTS_MAX - 1].action, slice_of("released"));
+    CHECK_SLICE(record->quarantine_events.items[MESSAGE_QUARANTINE_EVENTS_MAX - 1].action,
+                slice_of("released"));
     CHECK(record->cut);
     CHECK_U64(record->recipient_count, 2); /* Each was logged twice. */
     buffer_release(&text);
@@ -521,9 +519,8 @@ static void test_encoded_words(void **state)
     const struct message_record *record = harness_get(harness, 5);
     CHECK_SLICE(record->subject, slice_of("Caf\xC3\xA9"));
     CHECK_SLICE(record->subject_raw, slice_of("=?UTF-8?Q?Caf=C3=A9?="));
-    CHECK_SLICE(((struct message_attachment *)record->attachments.items)->name,
-                slice_of("\xC3\xA9.pdf"));
-    CHECK_SLICE(((struct slice *)record->names_raw.items)[0], slice_of("=?UTF-8?Q?=C3=A9.pdf?="));
+    CHECK_SLICE(record->attachments.items->name, slice_of("\xC3\xA9.pdf"));
+    CHECK_SLICE(record->names_raw.items[0], slice_of("=?UTF-8?Q?=C3=A9.pdf?="));
     harness_destroy(harness);
 }
 

@@ -69,9 +69,8 @@ static void check_whole(const struct message_record *record)
     CHECK_SLICE(record->subject, slice_of("Offer"));
     CHECK_SLICE(record->sender_ip, slice_of("203.0.113.7"));
     CHECK(record->complete && record->started && record->finished);
-    const struct quarantine_event *events = record->quarantine_events.items;
     CHECK_U64(record->quarantine_events.count, 2);
-    CHECK_SLICE(events[0].text, slice_of("quarantined to \"Policy\" (x)"));
+    CHECK_SLICE(record->quarantine_events.items[0].text, slice_of("quarantined to \"Policy\" (x)"));
     CHECK_U64(record->outcomes.count, 2);
     CHECK_SLICE(outcomes[0].recipient, slice_of("bob@corp.test"));
     CHECK_SLICE(outcomes[0].disposition, slice_of("delivered"));
@@ -148,12 +147,12 @@ static void test_release_told_once(void **state)
     struct message_record both;
     read_story(&story);
     struct message_record named = *chapter(&story, 2);
-    struct quarantine_event event = *(struct quarantine_event *)named.quarantine_events.items;
+    struct quarantine_event event = *named.quarantine_events.items;
     event.text = slice_of("released from quarantine \"Policy\" (manual)");
     named.quarantine_events.items = &event;
     message_merge(chapter(&story, 2), &named, &story.arena, &both);
     CHECK_U64(both.quarantine_events.count, 1);
-    CHECK_SLICE(((struct quarantine_event *)both.quarantine_events.items)->text, event.text);
+    CHECK_SLICE(both.quarantine_events.items->text, event.text);
     forget_story(&story);
 }
 

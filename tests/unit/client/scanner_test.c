@@ -64,8 +64,7 @@ static void test_lines(void **state)
             const struct message_record *record = harness_get(harness, 5);
             CHECK(record->supplement && record->revision < record->start_ms);
             CHECK_U64(record->start_ms, UINT64_C(1583139600000));
-            CHECK_SLICE(*(const struct slice *)record->verdicts.items,
-                        slice_of(rows[i / 2].verdict));
+            CHECK_SLICE(*record->verdicts.items, slice_of(rows[i / 2].verdict));
             CHECK_SLICE(slice_of(record_class(record)), slice_of(rows[i / 2].class));
         }
         harness_destroy(harness);

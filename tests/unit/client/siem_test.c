@@ -5,12 +5,11 @@
  */
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "scratch.h"
 #include "siem_csv.h"
 #include "siem_json.h"
 #include "siem_sort.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static struct status print_row(void *context, const struct siem_row *row)
 {

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "web_certificate.h"
 
 #include <stdio.h>
@@ -10,8 +11,6 @@
 #include "base/clock.h"
 #include "pki.h"
 #include "scratch.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 static void put(const char *path, struct slice bytes)
 {

@@ -39,8 +39,11 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
             {.kind = {"web", 3}, .records = 50, .waits = true},
             {.kind = {"mail", 4}, .records = 800, .waits = true},
         };
-        *(struct rpc_retention *)result = (struct rpc_retention){
-            .kinds = {&kind, 1}, .plans = {plans, 4}, .outlook = slice_of("fits"), .days_held = 40};
+        *(struct rpc_retention *)result =
+            (struct rpc_retention){.kinds = {.items = &kind, .count = 1},
+                                   .plans = {.items = plans, .count = 4},
+                                   .outlook = slice_of("fits"),
+                                   .days_held = 40};
     } else if (request->method == RPC_NODE_STATUS) {
         ((struct rpc_node_status *)result)->suspended = suspended;
     }

@@ -3,12 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "base/text.h"
 #include "protocol/answer_words.h"
 #include "protocol/methods.h"
+#include "protocol/record_result.h"
 #include "scratch.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static struct arena arena;
 
@@ -143,9 +143,9 @@ static void test_results(void **state)
                                        .name = slice_of(rows[i][3]),
                                        .quarantine = slice_of(rows[i][4]),
                                        .response = slice_of(rows[i][5]),
-                                       .recipients = {&recipient, 1}};
+                                       .recipients = {.items = &recipient, .count = 1}};
         check_row(rows[i][6]);
-        (void)word_row((struct rpc_record){.results = {&result, 1}});
+        (void)word_row((struct rpc_record){.results = {.items = &result, .count = 1}});
         CHECK_SLICE(result.what.text, slice_of(rows[i][6]));
         CHECK_SLICE(result.why.text, slice_of(rows[i][7]));
     }
@@ -157,9 +157,10 @@ static void test_long_addresses_keep_their_count(void **state)
     (void)state;
     memset(address, 'a', MESSAGE_ADDRESS_SIZE_MAX);
     struct slice all[] = {slice_of(address), slice_of(address), slice_of(address)};
-    struct record_result result = {
-        .disposition = slice_of("delivered"), .recipients = {all, 3}, .unlisted = 10};
-    (void)word_row((struct rpc_record){.results = {&result, 1}});
+    struct record_result result = {.disposition = slice_of("delivered"),
+                                   .recipients = {.items = all, .count = 3},
+                                   .unlisted = 10};
+    (void)word_row((struct rpc_record){.results = {.items = &result, .count = 1}});
     CHECK(slice_ends(result.what.text, "aaa and 12 more"));
 }
 
@@ -179,7 +180,7 @@ static void test_holds(void **state)
                                        .quarantine = slice_of(rows[i][0])};
         check_row(rows[i][2]);
         (void)word_row((struct rpc_record){.record.quarantine_events = {{&event, 1}},
-                                           .results = {&result, 1}});
+                                           .results = {.items = &result, .count = 1}});
         CHECK(result.held);
         CHECK_SLICE(result.held_in, slice_of(rows[i][2]));
     }

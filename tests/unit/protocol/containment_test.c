@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "protocol/containment.h"
 
 #include <setjmp.h>
@@ -13,7 +14,6 @@
 #include "catalogue/containment.h"
 
 #define NOW_MS UINT64_C(1000)
-#define DAY_MS UINT64_C(86400000)
 
 struct scene {
     struct arena arena;
@@ -50,10 +50,10 @@ static void set_up(struct scene *scene, const char *held)
         .blocks = {{.type = slice_of("url"), .suggested = true, .key = slice_of("u")},
                    {.type = slice_of("email"), .suggested = true, .key = slice_of("e")}},
         .plan = {.wave.complete = true,
-                 .groups = {scene->groups, 3},
-                 .copies = {scene->copies, 4},
-                 .nearby_copies = {&scene->nearby, 1},
-                 .blocks = {scene->blocks, 2}},
+                 .groups = {.items = scene->groups, .count = 3},
+                 .copies = {.items = scene->copies, .count = 4},
+                 .nearby_copies = {.items = &scene->nearby, .count = 1},
+                 .blocks = {.items = scene->blocks, .count = 2}},
         .choice = {.held = slice_of(held), .ticks.items = scene->ticks}};
     scene->copies[1].further = true;
 }

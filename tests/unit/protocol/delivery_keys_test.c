@@ -5,10 +5,10 @@
  */
 #include <stdio.h>
 
+#include "base/array.h"
 #include "protocol/search_terms.h"
 #include "scratch.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define REMOTE "5.1.0 - Unknown address error "
 
 /* Each value is followed by a bar. All that a record has must be a question that it answers. */

@@ -8,12 +8,11 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/record.h"
 #include "protocol/sighting.h"
 #include "scratch.h"
 #include "unicode_fold.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct {
     const char *name;

@@ -3,20 +3,19 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "protocol/record_result.h"
 #include "scratch.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Each result as "disposition|recipients|quarantine|cause|name|response;". */
 static void check_results(const struct message_record *record, const char *expected)
 {
     struct arena arena = {0};
     struct buffer text = {0};
-    struct codec_list list;
+    union list_of_record_result list;
     record_results(record, &arena, &list);
     for (size_t i = 0; i < list.count; i++) {
-        const struct record_result *one = (const struct record_result *)list.items + i;
+        const struct record_result *one = list.items + i;
         CHECK(buffer_try_print(&text, "%.*s|%zu|%.*s|%.*s|%.*s|%.*s;", SLICE_ARG(one->disposition),
                                one->recipients.count, SLICE_ARG(one->quarantine),
                                SLICE_ARG(one->cause), SLICE_ARG(one->name),
@@ -91,12 +90,12 @@ static void test_reasons(void **state)
     (void)state;
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct arena arena = {0};
-        struct codec_list results;
+        union list_of_record_result results;
         check_row(rows[i][1]);
         record_results(&(struct message_record){.disposition = slice_of(rows[i][0]),
                                                 .response = slice_of(rows[i][1])},
                        &arena, &results);
-        CHECK_SLICE(((const struct record_result *)results.items)->reason, slice_of(rows[i][2]));
+        CHECK_SLICE(results.items->reason, slice_of(rows[i][2]));
         arena_release(&arena);
     }
 }

@@ -3,13 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "protocol/roster.h"
 
 #include <stdio.h>
 
 #include "scratch.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static void test_validity(void **state)
 {
@@ -76,7 +75,8 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
         outcomes[i] =
             (struct message_outcome){.rid = i, .recipient = arena_copy(&arena, slice_of(text))};
     }
-    roster_fold(&record, (struct slice){0}, &(struct codec_list){outcomes, RECIPIENTS}, &arena);
+    roster_fold(&record, (struct slice){0},
+                &(union list_of_message_outcome){.items = outcomes, .count = RECIPIENTS}, &arena);
     CHECK_OK(message_record_check(&record));
     CHECK_OK(codec_encode(&message_record_codec, CODEC_SHORT, &record, &body));
     record_keys(&record, &arena, &keys);

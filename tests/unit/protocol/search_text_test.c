@@ -3,11 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/array.h"
 #include "protocol/search_terms.h"
 #include "scratch.h"
 
 #define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Each term as its choices with "|" between them, and ";" after it. */
 static const char *const understood[][2] = {

@@ -92,7 +92,8 @@ static void test_merge(void **state)
 {
     struct rpc_access a[] = {{.position = 9}, {.position = 7}, {.position = 1}};
     struct rpc_access b[] = {{.position = 7}, {.position = 5}};
-    const struct rpc_accesses pages[] = {{.entries = {a, 3}}, {.entries = {b, 2}, .next = 5}};
+    const struct rpc_accesses pages[] = {{.entries = {.items = a, .count = 3}},
+                                         {.entries = {.items = b, .count = 2}, .next = 5}};
     struct rpc_accesses page;
     (void)state;
     check_row("entries of one position stay together");

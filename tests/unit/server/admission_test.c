@@ -50,8 +50,8 @@ static void test_all_are_told(void **state)
 static void test_merged(void **state)
 {
     struct arena arena = {0};
-    struct codec_list theirs;
-    struct codec_list all;
+    union list_of_rpc_problem theirs;
+    union list_of_rpc_problem all;
     struct admission own = {0};
     struct admission other = {0};
     (void)state;

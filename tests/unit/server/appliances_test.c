@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
 #include "health/problems_intake.h"
@@ -14,14 +15,13 @@
 #include "store/command.h"
 #include "store_fixture.h"
 
-#define MINUTE_MS UINT64_C(60000)
 #define HOUR UINT64_C(60)
 #define START_MS UINT64_C(1767571200000)
 
 struct world {
     struct fixture fixture;
     struct arena arena;
-    struct codec_list appliances;
+    union list_of_rpc_appliance appliances;
     struct rpc_problem problems[RPC_PROBLEMS_MAX];
     struct rpc_cluster_status view;
 };
@@ -82,7 +82,7 @@ static const char *look(struct world *world, uint64_t minute)
     struct problem_list list = {.arena = &world->arena, .items = world->problems, .about = ""};
     CHECK_OK(appliance_list(world->fixture.store, &world->arena, now_ms, &world->appliances));
     problems_appliances(&list, world->appliances, now_ms);
-    world->view.problems = (struct codec_list){.items = list.items, .count = list.count};
+    world->view.problems = (union list_of_rpc_problem){.items = list.items, .count = list.count};
     return problems_not_storing(&world->view, world->appliances, now_ms);
 }
 
@@ -100,7 +100,7 @@ static void test_names_and_counts(void **state)
     CHECK_U64(world.appliances.count, 3);
     CHECK_SLICE(items[0].name, slice_of("esa1"));
     CHECK_U64(items[0].logs.count, 2);
-    CHECK_SLICE(((struct slice *)items[0].logs.items)[1], slice_of("scanner"));
+    CHECK_SLICE(items[0].logs.items[1], slice_of("scanner"));
     CHECK_SLICE(items[1].name, slice_of("B"));
     CHECK_U64(items[1].records_last_hour, 600);
     CHECK_U64(items[1].lines, 7000);
@@ -155,7 +155,8 @@ static void flow(struct world *world, uint64_t from, uint64_t to, struct applian
         const struct command command = {
             .type = COMMAND_APPLIANCES_NOTE,
             .stamp = {.at_ms = START_MS + minute * MINUTE_MS, .actor = slice_of("muster")},
-            .body.appliances_note = {{&arrival, 1}, {sources, count}},
+            .body.appliances_note = {{.items = &arrival, .count = 1},
+                                     {.items = sources, .count = count}},
         };
         CHECK_U64(fixture_apply(&world->fixture, command), REFUSAL_NONE);
     }
@@ -225,7 +226,7 @@ static void test_scanner_lines_are_no_mail_log(void **state)
         .serial = slice_of("A"), .last_ms = START_MS, .supplement = true};
     struct rpc_appliance_lines lines = {.serial = slice_of("A"), .lines = 1, .newest_ms = START_MS};
     const struct rpc_appliance_report report = {
-        slice_of("mail_logs"), {&lines, 1}, {.source = slice_of("mx1:/spool")}};
+        slice_of("mail_logs"), {.items = &lines, .count = 1}, {.source = slice_of("mx1:/spool")}};
     (void)state;
     arrivals_add_records(&arrivals, report.feed, (struct codec_list){&record, 1}, 1, START_MS);
     arrivals_add_report(&arrivals, &report, START_MS);
@@ -321,7 +322,8 @@ static void test_why_mail_is_not_stored(void **state)
             .members = {.items = members, .count = rows[i].member_count},
             .problems = {.items = problems, .count = 2},
         };
-        const char *reason = problems_not_storing(&view, (struct codec_list){0}, START_MS);
+        const char *reason =
+            problems_not_storing(&view, (union list_of_rpc_appliance){0}, START_MS);
         if (!slice_is(slice_of(reason), rows[i].reason)) {
             print_error("row %zu: \"%s\", not \"%s\"\n", i, reason, rows[i].reason);
             _fail(__FILE__, __LINE__);

@@ -10,13 +10,13 @@
 #include "archive_query.h"
 #include "archiver.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "json_read.h"
 #include "problem_list.h"
 #include "store/command.h"
 #include "store_fixture.h"
 
 #define MARCH_MS UINT64_C(1740787200000)
-#define HOUR_MS UINT64_C(3600000)
 
 #define CREATED "{\"index\":{\"status\":201}}"
 #define FAILED(action, code, type)                                                                 \
@@ -205,10 +205,11 @@ static void open_with_records(struct fixture *fixture, struct arena *arena, size
                                          .revision = i,
                                          .body = {body, sizeof body}};
     }
-    CHECK_U64(
-        fixture_apply(fixture, (struct command){.type = COMMAND_RECORDS_PUT,
-                                                .body.records_put.records = {records, count}}),
-        REFUSAL_NONE);
+    CHECK_U64(fixture_apply(
+                  fixture,
+                  (struct command){.type = COMMAND_RECORDS_PUT,
+                                   .body.records_put.records = {.items = records, .count = count}}),
+              REFUSAL_NONE);
 }
 
 static uint64_t mark_of(struct fixture *fixture, struct arena *arena)
@@ -279,7 +280,7 @@ static void test_expiry(void **state)
     };
     struct archive_month months[] = {{.month = 24300, .count = 5},
                                      {.month = 24301, .is_web = true, .count = 7}};
-    const struct archive_view view = {.months = {months, 2}};
+    const struct archive_view view = {.months = {.items = months, .count = 2}};
     struct fixture fixture;
     (void)state;
     struct command commands[] = {

@@ -116,10 +116,10 @@ static struct message_record ending_with(const char *serial, uint64_t mid, uint6
                                    .sender = slice_of("mia@example.org"),
                                    .sender_ip = slice_of("203.0.113.7"),
                                    .disposition = end.disposition,
-                                   .recipients.any = {&outcome->recipient, 1},
+                                   .recipients = {.items = &outcome->recipient, .count = 1},
                                    .recipient_count = 1,
-                                   .deliveries.any = {delivery, 1},
-                                   .outcomes.any = {outcome, 1}};
+                                   .deliveries = {.items = delivery, .count = 1},
+                                   .outcomes = {.items = outcome, .count = 1}};
 }
 
 /* Both halves of an email have the same MID here. */
@@ -157,7 +157,7 @@ static struct message_record copied(uint64_t mid)
     struct message_relation *relation = arena_alloc(&site.arena, 1, sizeof *relation);
     *relation = (struct message_relation){.relation = slice_of("split_from"), .mid = 1};
     record.message_id = message_id_of(1);
-    record.relations.any = (struct codec_list){relation, 1};
+    record.relations = (union list_of_message_relation){.items = relation, .count = 1};
     return record;
 }
 
@@ -273,11 +273,12 @@ static void put_keys(struct index_key *keys, size_t key_count, size_t count)
                                           .revision = AT_MS,
                                           .observed_at_ms = AT_MS,
                                           .body = slice_of("body"),
-                                          .keys = {keys, key_count}};
+                                          .keys = {.items = keys, .count = key_count}};
         }
         const struct command command = {
             .type = COMMAND_RECORDS_PUT,
-            .body.records_put = {.feed = slice_of("test"), .records = {puts, part}}};
+            .body.records_put = {.feed = slice_of("test"),
+                                 .records = {.items = puts, .count = part}}};
         CHECK_U64(fixture_apply(&site.fixture, command), REFUSAL_NONE);
         count -= part;
     }
@@ -467,8 +468,9 @@ static void test_records_get_other_keys(void **state)
                              .revision = AT_MS,
                              .observed_at_ms = AT_MS,
                              .body = buffer_slice(&body)};
-    struct command command = {.type = COMMAND_RECORDS_PUT,
-                              .body.records_put = {.feed = slice_of("old"), .records = {&put, 1}}};
+    struct command command = {
+        .type = COMMAND_RECORDS_PUT,
+        .body.records_put = {.feed = slice_of("old"), .records = {.items = &put, .count = 1}}};
     CHECK_U64(fixture_apply(&site.fixture, command), REFUSAL_NONE);
     buffer_release(&body);
     (void)submit_new(delivered, 1);

@@ -84,7 +84,8 @@ static const struct {
     {"every second", 2000, {2, 1, 2000}, BUNDLE_EXHAUSTED, 0, 500},
 };
 
-static void check_all_poisoned(const struct codec_list *rejects, const struct poison *poison)
+static void check_all_poisoned(const union list_of_export_reject *rejects,
+                               const struct poison *poison)
 {
     const struct export_reject *items = rejects->items;
     for (size_t k = 0; k < rejects->count; k++) {
@@ -99,7 +100,7 @@ static void test_refused_whole(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct arena arena = {0};
         struct bundle bundle = {0};
-        struct codec_list rejects = {0};
+        union list_of_export_reject rejects = {0};
         size_t requests = 0;
         check_row(rows[i].name);
         struct codec_list records = outbox_rows(&arena, 1, rows[i].count);
@@ -127,7 +128,7 @@ static void test_exhausted_goes_on(void **state)
 {
     struct arena arena = {0};
     struct bundle bundle = {0};
-    struct codec_list rejects = {0};
+    union list_of_export_reject rejects = {0};
     const struct poison poison = {2, 1, 2000};
     size_t requests = 0;
     (void)state;
@@ -210,7 +211,7 @@ static void test_records_without_a_form(void **state)
 {
     struct arena arena = {0};
     struct bundle bundle = {0};
-    struct codec_list rejects = {0};
+    union list_of_export_reject rejects = {0};
     struct buffer request = {0};
     (void)state;
 
@@ -223,7 +224,7 @@ static void test_records_without_a_form(void **state)
     CHECK_U64(outbox_count(buffer_slice(&request)), 2);
     bundle_rejects(&bundle, &arena, &rejects);
     CHECK_U64(rejects.count, 2);
-    CHECK_U64(((struct export_reject *)rejects.items)[1].sequence, 9);
+    CHECK_U64(rejects.items[1].sequence, 9);
     buffer_release(&request);
     bundle_release(&bundle);
     arena_release(&arena);

@@ -13,14 +13,13 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "daemon_harness.h"
 #include "identity.h"
 #include "protocol/methods.h"
 #include "renewal.h"
 #include "rpc_caller.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 /* ---- A clock that goes ahead ---- */
 

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "checks.h"
 
 #include <errno.h>
@@ -10,8 +11,6 @@
 #include <string.h>
 
 #include "scratch.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 static struct arena arena;
 static struct findings findings;

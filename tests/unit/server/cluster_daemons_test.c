@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 
 #include "base/clock.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "daemon_harness.h"
 #include "identity.h"
@@ -18,8 +19,6 @@
 #include "store/refusal.h"
 #include "store/seal.h"
 #include "store/values.h"
-
-#define DAY_MS UINT64_C(86400000)
 
 static struct daemon_harness nodes[3];
 static size_t left = 3; /* Who left in the last test but one. */

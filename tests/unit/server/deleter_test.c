@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "deleter.h"
 
 #include <unistd.h>
@@ -16,9 +17,6 @@
 #include "store/command.h"
 #include "store/imports.h"
 #include "store_fixture.h"
-
-#define HOUR_MS RETENTION_HOUR_MS
-#define DAY_MS RETENTION_DAY_MS
 
 /* Noon. */
 #define START_MS (UINT64_C(20700) * DAY_MS + 12 * HOUR_MS)
@@ -210,10 +208,10 @@ static void confirm_first_plan(void)
 
 static struct deletion_line last_line(void)
 {
-    struct codec_list lines;
+    union list_of_deletion_line lines;
     CHECK_OK(store_deletion_log(fixture.store, &fixture.arena, 0, 1, &lines));
     CHECK_U64(lines.count, 1);
-    return *(struct deletion_line *)lines.items;
+    return *lines.items;
 }
 
 /* ---- Age ---- */
@@ -579,8 +577,8 @@ static void add_and_undo(size_t count)
         records[i].sequence = last_number + i + 1;
     }
     add_mail(count, START_MS);
-    APPLY(RECORDS_UNDO,
-          .records_undo.deletion = {.records = {records, count}, .seen = last_number});
+    APPLY(RECORDS_UNDO, .records_undo.deletion = {.records = {.items = records, .count = count},
+                                                  .seen = last_number});
 }
 
 static bool is_undone(const char *id)
@@ -651,7 +649,8 @@ static void test_export_and_records_max(void **state)
             APPLY(EXPORT_CONSENT, .export_consent = {.consent = rows[i].consent});
         }
         add_mail(3000, START_MS);
-        advance.body.export_advance.rejects = (struct codec_list){&reject, reject.sequence != 0};
+        advance.body.export_advance.rejects =
+            (union list_of_export_reject){.items = &reject, .count = reject.sequence != 0};
         if (rows[i].delivered > 0) {
             apply(advance);
         }
@@ -875,7 +874,8 @@ static void test_dead_letter_admits_no_import(void **state)
     APPLY(EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     add_mail(1, START_MS - 300 * DAY_MS);
     add_mail(1300, START_MS - DAY_MS);
-    advance.body.export_advance.rejects = (struct codec_list){&reject, 1};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     apply(advance);
     keep_up();
     CHECK_U64(export_now().retained, 1024);

@@ -86,7 +86,7 @@ static struct status advance(void *context, const struct bundle *bundle)
 {
     struct world *world = context;
     struct arena arena = {0};
-    struct codec_list rejects;
+    union list_of_export_reject rejects;
 
     CHECK_U64(bundle->from, world->gate.mark); /* In order, whatever was answered first. */
     bundle_rejects(bundle, &arena, &rejects);

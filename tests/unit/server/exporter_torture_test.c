@@ -130,7 +130,7 @@ static struct status advance(void *context, const struct bundle *bundle)
 {
     struct world *world = context;
     struct arena arena = {0};
-    struct codec_list rejects;
+    union list_of_export_reject rejects;
     CHECK_U64(bundle->from, world->gate.mark);
     struct status status = fails(world, OPERATION_ADVANCE) ? fail(STATUS_NO_MEMORY, "advance") : OK;
     if (!failed(status)) {

@@ -239,7 +239,7 @@ static void check_threat(const char *serial, uint64_t mid, size_t revision_count
     struct message_record record = highest(serial, mid, revision_count);
     CHECK_SLICE(slice_of(record_class(&record)), slice_of("threat"));
     CHECK_U64(record.verdicts.count, 1);
-    CHECK_SLICE(*(struct slice *)record.verdicts.items, slice_of(VERDICT));
+    CHECK_SLICE(*record.verdicts.items, slice_of(VERDICT));
     CHECK_SLICE(record.sender, slice_of("mia@example.org"));
     CHECK(record.complete && record.start_ms == AT_MS && record.last_ms == AT_MS);
 }
@@ -646,8 +646,8 @@ static struct message_record with_both_files(struct message_record record)
         files[i] = (struct message_attachment){slice_of(i == 0 ? "a.doc" : "b.doc"), digest(i + 1)};
         digests[i] = (struct record_observable){slice_of("sha256"), digest(i + 1), false};
     }
-    record.attachments.any = (struct codec_list){files, 2};
-    record.observables.any = (struct codec_list){digests, 2};
+    record.attachments = (union list_of_message_attachment){.items = files, .count = 2};
+    record.observables = (union list_of_record_observable){.items = digests, .count = 2};
     return record;
 }
 

@@ -27,7 +27,7 @@ static void test_only_what_lasts_is_shown(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct rpc_service service = {slice_of("muster-web"), slice_of(rows[i].told), true};
         check_row(rows[i].name);
-        host_duties_note(&duties, &(struct rpc_host){.services = {&service, 1}},
+        host_duties_note(&duties, &(struct rpc_host){.services = {.items = &service, .count = 1}},
                          1000 * rows[i].at_s);
         const struct rpc_host view =
             host_duties_view(&duties, ALARM_S, 1000 * rows[i].at_s, &arena);

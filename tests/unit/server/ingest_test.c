@@ -637,7 +637,8 @@ static void reject_and_retry(uint64_t sequence)
 {
     struct export_reject reject = {.sequence = sequence, .reason = slice_of("bad")};
     struct command advance = advance_command(0, sequence);
-    advance.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     const struct command retry = {.type = COMMAND_DEAD_LETTER_RETRY,
                                   .body.dead_letter_retry.sequence = sequence};
     CHECK_U64(fixture_apply(&fixture, advance), REFUSAL_NONE);
@@ -686,7 +687,7 @@ static void delete_record(uint64_t sequence)
     struct deleted_record record = {sequence};
     CHECK_OK(store_export(fixture.store, &arena, &export));
     const struct records_undo undo = {
-        .deletion = {.records = {&record, 1}, .seen = export.last_sequence}};
+        .deletion = {.records = {.items = &record, .count = 1}, .seen = export.last_sequence}};
     CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_RECORDS_UNDO,
                                                        .body.records_undo = undo}),
               REFUSAL_NONE);

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/units.h"
 #include "daemon_harness.h"
 #include "protocol/methods.h"
 #include "protocol/record.h"
 
 #define START_MS UINT64_C(1700000000000)
-#define DAY_MS UINT64_C(86400000)
 #define A "SERIAL-a"
 #define B "SERIAL-b"
 
@@ -68,7 +68,7 @@ static uint64_t search(const struct rpc_search *params, struct arena *arena,
 static const struct rpc_record *row(const struct rpc_records *page, size_t i)
 {
     CHECK(i < page->records.count);
-    return (const struct rpc_record *)page->records.items + i;
+    return page->records.items + i;
 }
 
 /* ---- Pages ---- */

@@ -144,7 +144,8 @@ static int set_up(void **state)
     }
     daemon_harness_make(&node, "a");
     daemon_harness_start(&node);
-    ask(RPC_RECORDS_SUBMIT, &(struct rpc_submit){.records = {records, RECORD_COUNT}}, &submitted);
+    ask(RPC_RECORDS_SUBMIT,
+        &(struct rpc_submit){.records = {.items = records, .count = RECORD_COUNT}}, &submitted);
     return 0;
 }
 

@@ -3,12 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "pace.h"
 
 #include "node/daemon.h"
 #include "scratch.h"
-
-#define MINUTE_MS UINT64_C(60000)
 
 struct host {
     struct pace pace;

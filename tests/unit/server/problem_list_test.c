@@ -74,8 +74,8 @@ static void test_values_are_sent_but_not_to_the_gateway(void **state)
     CHECK_SLICE(values[1].name, slice_of("inodes"));
     CHECK_U64(values[1].count, 9);
 
-    problems_withhold_words(&(struct rpc_cluster_status){.problems = {world.items, 1}},
-                            &world.arena);
+    problems_withhold_words(
+        &(struct rpc_cluster_status){.problems = {.items = world.items, .count = 1}}, &world.arena);
     CHECK_U64(problem->values.count + problem->code.size + problem->what.size, 0);
     CHECK_SLICE(problem->topic, slice_of("disk"));
     arena_release(&world.arena);

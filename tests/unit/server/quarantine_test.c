@@ -209,7 +209,7 @@ static void test_contacts(void **state)
         {.node_id = 3, .rpc_address = {"c:3", 3}, .standing = STANDING_REMOVED},
         {.node_id = 4, .rpc_address = {"d:4", 3}, .standing = STANDING_JOINING},
     };
-    struct codec_list list = {.items = members, .count = 4};
+    union list_of_member list = {.items = members, .count = 4};
     struct identity identity = {.node_id = 1, .contacts = {.count = 1, .texts = {"old:9"}}};
     uint32_t written = 0;
     char path[PATH_SIZE];

@@ -299,7 +299,7 @@ static void test_nothing_is_ticked_when_time_is_up(void **state)
     struct wave_reading wave = {.members = &member, .member_count = 1};
     struct report report = {.store = fixture.store, .end_at_ms = 0};
 
-    const struct codec_list groups =
+    const union list_of_rpc_wave_group groups =
         wave_groups_make(&report, &wave, &reported, &(struct wave_model){.since_ms = 1});
     const struct rpc_wave_group *own = groups.items;
     CHECK_U64(groups.count, 1);

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "record_puts.h"
 
 #include <string.h>
@@ -57,7 +58,7 @@ static void test_body_and_keys(void **state)
     struct buffer bodies = {0};
     struct message_record records[] = {sample(4711), sample(4712)};
     struct record_batch batch;
-    struct codec_list puts;
+    union list_of_record_put puts;
     struct message_record stored;
     (void)state;
     fixture_open(&fixture);
@@ -68,7 +69,7 @@ static void test_body_and_keys(void **state)
                                                 .size_max = SIZE_MAX};
     CHECK_OK(record_puts_make(&options, &(struct codec_list){records, 2}, &batch, &puts));
     CHECK_U64(puts.count, 2);
-    const struct record_put *last = (const struct record_put *)puts.items + 1;
+    const struct record_put *last = puts.items + 1;
     CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, last->body, &arena, &stored));
     CHECK_U64(stored.mid, 4712);
     CHECK(is_found_by(last, RECORD_KEY_RECIPIENT, "eve@corp.test"));
@@ -94,7 +95,7 @@ static void test_identities(void **state)
                                                 .arena = &arena,
                                                 .bodies = &bodies,
                                                 .size_max = SIZE_MAX};
-    struct codec_list puts;
+    union list_of_record_put puts;
     (void)state;
     CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
     const struct record_put *put = puts.items;
@@ -110,7 +111,6 @@ static void test_identities(void **state)
 /* ---- What was known earlier ---- */
 
 #define START_MS UINT64_C(1700000000000)
-#define DAY_MS UINT64_C(86400000)
 
 /* The message as it came, in a store. */
 static void store_first(struct fixture *fixture)
@@ -176,7 +176,7 @@ static void test_earlier(void **state)
                                                     .size_max = SIZE_MAX,
                                                     .arena = &arena,
                                                     .bodies = &bodies};
-        struct codec_list puts;
+        union list_of_record_put puts;
         check_row(rows[i].name);
         later.started = later.complete = false;
         later.outcomes = (union list_of_message_outcome){0};
@@ -204,7 +204,7 @@ static void test_batch_gone(void **state)
     fixture_open(&fixture);
     for (size_t i = 0; i < 3; i++) {
         struct buffer bodies = {0};
-        struct codec_list puts;
+        union list_of_record_put puts;
         const struct record_puts_options options = {.store = fixture.store,
                                                     .level = STORE_LEVEL,
                                                     .size_max = SIZE_MAX,

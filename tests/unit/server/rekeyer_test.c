@@ -111,9 +111,9 @@ static void put(const struct message_record *record)
                              .revision = record->revision,
                              .observed_at_ms = record->start_ms,
                              .body = buffer_slice(&body),
-                             .keys = {stored, count}};
+                             .keys = {.items = stored, .count = count}};
     const struct command command = {.type = COMMAND_RECORDS_PUT,
-                                    .body.records_put.records = {&one, 1}};
+                                    .body.records_put.records = {.items = &one, .count = 1}};
     CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
     buffer_release(&body);
     arena_release(&arena);

@@ -22,9 +22,9 @@
 #include "daemon_harness.h"
 #include "identity.h"
 #include "protocol/appliances.h"
-#include "protocol/entries.h"
 #include "protocol/methods.h"
 #include "protocol/rpc_frame.h"
+#include "protocol/schema/entries.h"
 
 static struct daemon_harness node;
 

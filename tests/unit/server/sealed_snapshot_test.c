@@ -372,7 +372,8 @@ static void test_lasting(void **state)
     for (int exposed = 0; exposed <= 1; exposed++) {
         struct arena arena = {0};
         struct snapshot_header header = make_header();
-        const struct snapshot_sealing sealing = {cluster_key(), {keys, BACKUP_KEYS_MAX}, exposed};
+        const struct snapshot_sealing sealing = {
+            cluster_key(), {.items = keys, .count = BACKUP_KEYS_MAX}, exposed};
         struct secret made = {0};
         struct buffer lead = {0};
         size_t lead_size = 0;

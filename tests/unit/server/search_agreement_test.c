@@ -184,10 +184,10 @@ static void fill_segment(void)
                                           .revision = 1,
                                           .observed_at_ms = START_MS - 1,
                                           .body = key.value,
-                                          .keys = {&key, 1}};
+                                          .keys = {.items = &key, .count = 1}};
         }
         apply((struct command){.type = COMMAND_RECORDS_PUT,
-                               .body.records_put.records = {puts, FILLER_BATCH}});
+                               .body.records_put.records = {.items = puts, .count = FILLER_BATCH}});
     }
 }
 
@@ -261,7 +261,7 @@ static void delete_some(void)
     const size_t count = sizeof records / sizeof records[0];
     apply((struct command){.type = COMMAND_RECORDS_DELETE,
                            .body.records_delete = {.reason = DELETION_SPACE,
-                                                   .records = {records, count},
+                                                   .records = {.items = records, .count = count},
                                                    .message_count = count,
                                                    .seen = 50}});
     for (size_t i = 0; i < count; i++) {

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "merge/record_puts.h"
 #include "protocol/note_list.h"
 #include "reports/search_notes.h"
@@ -11,7 +12,6 @@
 #include "store_fixture.h"
 
 #define START_MS UINT64_C(1700000000000)
-#define HOUR_MS 3600000U
 
 static struct fixture fixture;
 static struct arena arena;
@@ -58,7 +58,7 @@ static void store_subject(const char *subject, uint64_t level)
     buffer_release(&bodies);
 }
 
-static struct codec_list notes_of(const char *text, uint64_t budget_ms)
+static union list_of_rpc_note notes_of(const char *text, uint64_t budget_ms)
 {
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = slice_of(text)};
     struct search_plan plan;
@@ -72,17 +72,17 @@ static struct codec_list notes_of(const char *text, uint64_t budget_ms)
 
 static struct slice only_note(const char *text, uint64_t budget_ms)
 {
-    const struct codec_list notes = notes_of(text, budget_ms);
+    const union list_of_rpc_note notes = notes_of(text, budget_ms);
     CHECK_U64(notes.count, 1);
-    return ((const struct rpc_note *)notes.items)->code;
+    return notes.items->code;
 }
 
 static bool has_note(const char *text, const char *code)
 {
-    const struct codec_list notes = notes_of(text, HOUR_MS);
+    const union list_of_rpc_note notes = notes_of(text, HOUR_MS);
     bool found = false;
     for (size_t i = 0; i < notes.count; i++) {
-        found |= slice_equal(((const struct rpc_note *)notes.items)[i].code, slice_of(code));
+        found |= slice_equal(notes.items[i].code, slice_of(code));
     }
     return found;
 }
@@ -138,8 +138,9 @@ static void test_stopped_mail_with_older_keys(void **state)
                              .revision = START_MS,
                              .observed_at_ms = START_MS,
                              .body = buffer_slice(&body),
-                             .keys = {keys, sizeof keys / sizeof keys[0]}};
-    apply((struct command){.type = COMMAND_RECORDS_PUT, .body.records_put.records = {&one, 1}});
+                             .keys = {.items = keys, .count = sizeof keys / sizeof keys[0]}};
+    apply((struct command){.type = COMMAND_RECORDS_PUT,
+                           .body.records_put.records = {.items = &one, .count = 1}});
     CHECK_OK(store_flush(fixture.store));
     CHECK(has_note("class:clean", "stopped_counts_as_clean"));
     CHECK(!has_note("class:clean mid:2", "stopped_counts_as_clean"));

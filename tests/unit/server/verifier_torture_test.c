@@ -69,11 +69,12 @@ static uint64_t no_random(void *context)
     return 0;
 }
 
-static struct status credentials(void *context, struct arena *arena, struct codec_list *out)
+static struct status credentials(void *context, struct arena *arena,
+                                 union list_of_credential_view *out)
 {
     struct world *world = context;
     (void)arena;
-    *out = (struct codec_list){.items = world->credentials, .count = CREDENTIALS};
+    *out = (union list_of_credential_view){.items = world->credentials, .count = CREDENTIALS};
     return fails(world, OPERATION_CREDENTIALS) ? fail(STATUS_IO, "credentials") : OK;
 }
 

@@ -47,7 +47,7 @@ static void test_life(void **state)
     struct fixture fixture;
     struct arena arena = {0};
     struct action_view action;
-    struct codec_list list;
+    union list_of_action_view list;
     (void)state;
     begin(&fixture);
     CHECK_OK(store_actions(fixture.store, &arena, 0, 10, &list));
@@ -59,7 +59,7 @@ static void test_life(void **state)
     CHECK_U64(fixture_apply(&fixture, ask_command("request 00000002")), REFUSAL_NONE);
     CHECK_OK(store_actions(fixture.store, &arena, 0, 10, &list));
     CHECK_U64(list.count, 2);
-    CHECK_U64(((const struct action_view *)list.items)[0].number, 2);
+    CHECK_U64(list.items[0].number, 2);
 
     CHECK_U64(fixture_apply(&fixture, settle_command(1, ACTION_ASKED)), REFUSAL_FIELD);
     CHECK_U64(fixture_apply(&fixture, settle_command(1, ACTION_UNKNOWN)), REFUSAL_NONE);
@@ -80,7 +80,7 @@ static void test_the_newest_are_kept(void **state)
     struct fixture fixture;
     struct arena arena = {0};
     struct action_view action;
-    struct codec_list list;
+    union list_of_action_view list;
     char id[17];
     (void)state;
     begin(&fixture);
@@ -106,8 +106,8 @@ static struct command remedy_command(const char *request_id, enum remedy_kind ki
     struct command command = ask_command(request_id);
     const struct action_ask ask = command.body.action_ask;
     command.type = COMMAND_REMEDY_ASK;
-    command.body.remedy_ask =
-        (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0, .casebook = 0};
+    command.body.remedy_ask = (struct remedy_ask){
+        ask, kind, {.items = appliances, .count = count}, {0}, 7, 0, .casebook = 0};
     return command;
 }
 

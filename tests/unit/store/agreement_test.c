@@ -143,7 +143,7 @@ static void test_other_log_other_digest(void **state)
     CHECK_U64(fixture_apply(&right, cluster_init_command()), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&left, record_command(1)), REFUSAL_NONE);
     struct command changed = record_command(1);
-    ((struct record_put *)changed.body.records_put.records.items)->body = slice_of("Body of 1");
+    changed.body.records_put.records.items->body = slice_of("Body of 1");
     CHECK_U64(fixture_apply(&right, changed), REFUSAL_NONE);
     store_digest(left.store, &ours);
     store_digest(right.store, &theirs);

@@ -27,23 +27,23 @@ static enum refusal raise_after(struct fixture *fixture, uint64_t after, uint64_
 {
     struct alert_finding finding = {
         .kind = ALERT_ACCOUNT, .search = slice_of("user:ann"), .count = 1, .only_adds = only_adds};
-    return fixture_apply(fixture, (struct command){
-                                      .type = COMMAND_ALERTS_RAISE,
-                                      .stamp.at_ms = at_ms,
-                                      .body.alerts_raise = {after, after + 1, {&finding, 1}},
-                                  });
+    return fixture_apply(
+        fixture, (struct command){
+                     .type = COMMAND_ALERTS_RAISE,
+                     .stamp.at_ms = at_ms,
+                     .body.alerts_raise = {after, after + 1, {.items = &finding, .count = 1}},
+                 });
 }
 
 /* `expected` has a digit for each alert: its count. */
 static void check_counts(struct fixture *fixture, const char *expected, uint64_t open)
 {
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     struct alert_counters counters;
     CHECK_OK(store_alerts(fixture->store, &fixture->arena, &alerts));
     CHECK_U64(alerts.count, strlen(expected));
     for (size_t i = 0; i < alerts.count; i++) {
-        CHECK_U64(((const struct alert_view *)alerts.items)[i].finding.count,
-                  (uint64_t)(expected[i] - '0'));
+        CHECK_U64(alerts.items[i].finding.count, (uint64_t)(expected[i] - '0'));
     }
     CHECK_OK(store_alert_counters(fixture->store, &counters));
     CHECK_U64(counters.open, open);
@@ -152,16 +152,17 @@ static void raise_many(struct fixture *fixture, uint64_t after, uint64_t kind, s
         findings[i] =
             (struct alert_finding){.kind = kind, .search = slice_of(searches[i]), .count = 1};
     }
-    const struct command raise = {.type = COMMAND_ALERTS_RAISE,
-                                  .body.alerts_raise = {after, after + 1, {findings, count}}};
+    const struct command raise = {
+        .type = COMMAND_ALERTS_RAISE,
+        .body.alerts_raise = {after, after + 1, {.items = findings, .count = count}}};
     CHECK_U64(fixture_apply(fixture, raise), REFUSAL_NONE);
 }
 
 /* A request, 1,200 kinds of malware, a click, and a second request. Returns all alerts. */
-static struct codec_list flood(struct fixture *fixture, uint64_t level)
+static union list_of_alert_view flood(struct fixture *fixture, uint64_t level)
 {
     struct command ask = {.type = COMMAND_RELEASE_ASK, .body.release_ask.mid = 1};
-    struct codec_list alerts;
+    union list_of_alert_view alerts;
     begin(fixture, level);
     CHECK_U64(fixture_apply(fixture, ask), REFUSAL_NONE);
     for (uint64_t after = 0; after < 6; after++) {
@@ -178,7 +179,7 @@ static void test_a_full_list_keeps_its_open_alerts(void **state)
 {
     struct fixture fixture;
     (void)state;
-    struct codec_list alerts = flood(&fixture, STORE_LEVEL);
+    union list_of_alert_view alerts = flood(&fixture, STORE_LEVEL);
     const struct alert_view *all = alerts.items;
     CHECK_U64(alerts.count, 1003);
     CHECK_U64(all[0].finding.kind, ALERT_RELEASE);
@@ -193,7 +194,7 @@ static void test_a_full_list_keeps_its_open_alerts(void **state)
     raise_many(&fixture, 7, ALERT_MALWARE, 1);
     CHECK_OK(store_alerts(fixture.store, &fixture.arena, &alerts));
     CHECK_U64(alerts.count, 1000);
-    CHECK_U64(((const struct alert_view *)alerts.items)[999].number, 1004);
+    CHECK_U64(alerts.items[999].number, 1004);
     fixture_close(&fixture);
 }
 
@@ -202,9 +203,9 @@ static void test_a_full_list_at_level_8(void **state)
 {
     struct fixture fixture;
     (void)state;
-    const struct codec_list alerts = flood(&fixture, 8);
+    const union list_of_alert_view alerts = flood(&fixture, 8);
     CHECK_U64(alerts.count, 1000);
-    CHECK_U64(((const struct alert_view *)alerts.items)->number, 204);
+    CHECK_U64(alerts.items->number, 204);
     fixture_close(&fixture);
 }
 

@@ -20,7 +20,7 @@ static struct observable *observable_room(void)
 }
 
 /* "a b c": three domains. */
-static struct codec_list domains(const char *letters)
+static union list_of_observable domains(const char *letters)
 {
     struct observable *items = observable_room();
     size_t count = 0;
@@ -30,7 +30,7 @@ static struct codec_list domains(const char *letters)
                 (struct observable){.type = slice_of("domain"), .value = {.data = at, .size = 1}};
         }
     }
-    return (struct codec_list){.items = items, .count = count};
+    return (union list_of_observable){.items = items, .count = count};
 }
 
 static void open_cases(struct fixture *fixture)
@@ -64,9 +64,8 @@ static struct case_view view_of(struct fixture *fixture, uint64_t id)
 static const char *letters_of(const struct case_view *view)
 {
     static char letters[64];
-    const struct case_observable *items = view->observables.items;
     for (size_t i = 0; i < view->observables.count; i++) {
-        letters[i] = *(const char *)items[i].observable.value.data;
+        letters[i] = *(const char *)view->observables.items[i].observable.value.data;
     }
     letters[view->observables.count] = '\0';
     return letters;
@@ -120,6 +119,7 @@ static void test_people(void **state)
     CHECK_U64(((struct case_relative *)list.items)[0].id, second);
     CHECK_SLICE(((struct case_relative *)list.items)[0].value, slice_of("d"));
 
+    union list_of_case_brief cases;
     static const struct {
         const char *text;
         uint64_t first;
@@ -129,17 +129,17 @@ static void test_people(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         check_row(rows[i].text);
         const struct case_filter filter = {.text = slice_of(rows[i].text), .count_max = 9};
-        CHECK_OK(store_cases(fixture.store, &fixture.arena, &filter, &list, &more));
-        CHECK_U64(list.count, rows[i].count);
-        CHECK(list.count == 0 || ((struct case_brief *)list.items)[0].id == rows[i].first);
+        CHECK_OK(store_cases(fixture.store, &fixture.arena, &filter, &cases, &more));
+        CHECK_U64(cases.count, rows[i].count);
+        CHECK(cases.count == 0 || cases.items[0].id == rows[i].first);
     }
     check_row("a page");
     struct case_filter page = {.text = slice_of(""), .count_max = 1};
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &list, &more));
-    CHECK(list.count == 1 && more);
+    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &cases, &more));
+    CHECK(cases.count == 1 && more);
     page.after = second;
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &list, &more));
-    CHECK(list.count == 1 && !more && ((struct case_brief *)list.items)[0].id == id);
+    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &cases, &more));
+    CHECK(cases.count == 1 && !more && cases.items[0].id == id);
     fixture_close(&fixture);
 }
 
@@ -225,8 +225,9 @@ static void test_limits(void **state)
     (void)state;
     open_cases(&fixture);
     uint64_t id = open_case(&fixture, "First", "");
-    struct command add = {.type = COMMAND_CASE_ADD,
-                          .body.case_add = {{0}, id, {many, STORE_CASE_CHANGE_MAX}, {0}, 0}};
+    struct command add = {
+        .type = COMMAND_CASE_ADD,
+        .body.case_add = {{0}, id, {.items = many, .count = STORE_CASE_CHANGE_MAX}, {0}, 0}};
     for (size_t round = 0; round <= STORE_CASE_OBSERVABLES_MAX / STORE_CASE_CHANGE_MAX; round++) {
         for (size_t i = 0; i < STORE_CASE_CHANGE_MAX; i++) {
             (void)snprintf(values[i], sizeof values[i], "%zu.%zu", round, i);
@@ -373,7 +374,7 @@ static void test_merge_words(void **state)
     struct case_view view = view_of(&fixture, id);
     CHECK_SLICE(view.title, slice_of("Theirs"));
     CHECK_U64(view.notes.count, 1);
-    CHECK_SLICE(((struct case_note_view *)view.notes.items)[0].text.text, slice_of("Ours"));
+    CHECK_SLICE(view.notes.items[0].text.text, slice_of("Ours"));
     CHECK(is_due(&fixture, id)); /* The note. */
     fixture_close(&fixture);
 }
@@ -481,9 +482,9 @@ static void test_grown_there(void **state)
     struct fixture fixture;
     struct case_text texts[10] = {{slice_of("text"), slice_of("one")},
                                   {slice_of("text"), slice_of("two")}};
-    struct command merge = {
-        .type = COMMAND_CASE_MERGE,
-        .body.case_merge.content = {.cloud_id = slice_of("casebook-1"), .texts = {texts, 2}}};
+    struct command merge = {.type = COMMAND_CASE_MERGE,
+                            .body.case_merge.content = {.cloud_id = slice_of("casebook-1"),
+                                                        .texts = {.items = texts, .count = 2}}};
     (void)state;
     open_cases(&fixture);
     uint64_t id = open_case(&fixture, "First", "a");

@@ -292,8 +292,8 @@
     "015484010102a26d6503a56c6f63616c04a37768798101a3612e62"},
 {{.type = COMMAND_GAPS_NOTE,
   .body.gaps_note = {.reader = {TEXT("l"), TEXT("f"), TEXT("r")}, .is_web = true,
-                     .gaps = {(struct log_span[]){{.serial = TEXT("s"), .from_ms = 1, .until_ms = 2, .reason = TEXT("w"), .lines = 3, .line_size = 4}}, 1},
-                     .covers = {(struct log_span[]){{.serial = TEXT("s"), .from_ms = 5, .until_ms = 6}}, 1}}},
+                     .gaps = {.items = (struct log_span[]){{.serial = TEXT("s"), .from_ms = 1, .until_ms = 2, .reason = TEXT("w"), .lines = 3, .line_size = 4}}, .count = 1},
+                     .covers = {.items = (struct log_span[]){{.serial = TEXT("s"), .from_ms = 5, .until_ms = 6}}, .count = 1}}},
     "016b84010102a26d6503a56c6f63616c04a377687984018301a16c02a16603a17202c3"
     "03918601a1730201030204a1770503060404918301a17302050306"},
 {{.type = COMMAND_GAP_ACCEPT, .body.gap_accept = {7}},
@@ -307,15 +307,15 @@
 {{.type = COMMAND_INDEX_PURGE, .body.index_purge = {7}},
     "017084010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_RECORDS_DELETE,
-  .body.records_delete = {2, 1, {(struct deleted_record[]){{7}}, 1},
-                          {(struct compressed_block[]){{TEXT("z")}}, 1}, 3, 4, 5, 6, 8, true}},
+  .body.records_delete = {2, 1, {.items = (struct deleted_record[]){{7}}, .count = 1},
+                          {.items = (struct compressed_block[]){{TEXT("z")}}, .count = 1}, 3, 4, 5, 6, 8, true}},
     "018284010102a26d6503a56c6f63616c04a37768798a0102020103918101070491"
     "8101c4017a050306040705080609080ac3"},
 {{.type = COMMAND_DELETION_CONFIRM, .body.deletion_confirm = {1, 9, 2, 3, 4, 5, 6}},
     "018384010102a26d6503a56c6f63616c04a3776879870101020903020403050406050706"},
 {{.type = COMMAND_LIMITS_SET, .body.limits_set = {9, 8, 3, 7, 0}},
     "018484010102a26d6503a56c6f63616c04a3776879840109020803030407"},
-{{.type = COMMAND_RECORDS_REFUSE, .body.records_refuse = {TEXT("r"), TEXT("f"), {(struct refused_record[]){{1, TEXT("s"), TEXT("7"), 5}}, 1}}},
+{{.type = COMMAND_RECORDS_REFUSE, .body.records_refuse = {TEXT("r"), TEXT("f"), {.items = (struct refused_record[]){{1, TEXT("s"), TEXT("7"), 5}}, .count = 1}}},
     "018984010102a26d6503a56c6f63616c04a37768798301a17202a166039184010102a17303a1370405"},
 {{.type = COMMAND_RECORDS_UNDO, .body.records_undo = {{.seen = 6}, TEXT("r"), TEXT("s"), true, true}},
     "018a84010102a26d6503a56c6f63616c04a3776879850181080602a17203a17304c305c3"},
@@ -338,28 +338,28 @@
     "019784010102a26d6503a56c6f63616c04a37768798301a16e0203038201c302a165"},
 {{.type = COMMAND_REMEDY_ASK,
   .body.remedy_ask = {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")},
-                      REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7, 3, .casebook = 0}},
+                      REMEDY_RELEASE, {.items = (struct slice[]){TEXT("n")}, .count = 1}, TEXT("q"), 7, 3, .casebook = 0}},
     "018c84010102a26d6503a56c6f63616c04a377687986018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02030391a16e04a17105070603"},
 {{.type = COMMAND_REMEDY_SETTLE,
   .body.remedy_settle = {7, .outcome = {TEXT("n"), ACTION_UNKNOWN, .error = TEXT("e")}}},
     "018d84010102a26d6503a56c6f63616c04a3776879820107028301a16e020403a165"},
-{{.type = COMMAND_REMEDIES_ASK, .body.remedies_ask = {{(struct remedy_ask[]){
+{{.type = COMMAND_REMEDIES_ASK, .body.remedies_ask = {{.items = (struct remedy_ask[]){
       {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")}, REMEDY_DELETE,
-       {(struct slice[]){TEXT("n")}, 1}, .serial = TEXT("s"), .search = {TEXT("f"), TEXT("r"), 1, 2},
-       .term_id = TEXT("h"), .expires_ms = 9}}, 1}}},
+       {.items = (struct slice[]){TEXT("n")}, .count = 1}, .serial = TEXT("s"), .search = {TEXT("f"), TEXT("r"), 1, 2},
+       .term_id = TEXT("h"), .expires_ms = 9}}, .count = 1}}},
     "019884010102a26d6503a56c6f63616c04a377687981019187018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02040391a16e0aa1730b8401a16602a172030104020cc401680d09"},
 {{.type = COMMAND_CONTAINMENT, .body.containment = {
       .addition = {.casebook = 7, .wave = TEXT("w")},
-      .batch = {{(struct remedy_ask[]){
+      .batch = {{.items = (struct remedy_ask[]){
           {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")}, REMEDY_DELETE,
-           .appliances = {(struct slice[]){TEXT("n")}, 1}}}, 1}}}},
+           .appliances = {.items = (struct slice[]){TEXT("n")}, .count = 1}}}, .count = 1}}}},
     "019a84010102a26d6503a56c6f63616c04a3776879820282020704c40177038101918301"
     "8701c4016902a17403a17604a16d05a16106a16c07a17202040391a16e"},
 {{.type = COMMAND_REMEDIES_SETTLE,
-  .body.remedies_settle = {{(struct remedy_settle[]){
-      {7, {TEXT("n"), .state = ACTION_ASKED}, {(struct slice[]){TEXT("r")}, 1}}}, 1}}},
+  .body.remedies_settle = {{.items = (struct remedy_settle[]){
+      {7, {TEXT("n"), .state = ACTION_ASKED}, {.items = (struct slice[]){TEXT("r")}, .count = 1}}}, .count = 1}}},
     "019984010102a26d6503a56c6f63616c04a3776879810191830107028201a16e02010391a172"},
 {{.type = COMMAND_JOIN_REFUSE, .body.join_refuse = {TEXT("t"), TEXT("n")}},
     "019684010102a26d6503a56c6f63616c04a37768798201a17402a16e"},
@@ -369,9 +369,9 @@
     "015b84010102a26d6503a56c6f63616c04a377687982018c01a17502a16303a16e04c4017305a16206a17407a16608c309a161"
     "0aa16f0ba1760c3c0202"},
 {{.type = COMMAND_ALERTS_RAISE,
-  .body.alerts_raise = {1, 2, {(struct alert_finding[]){{3, TEXT("w"), TEXT("s"), 4, 5, 6, {(struct slice[]){TEXT("p")}, 1},
+  .body.alerts_raise = {1, 2, {.items = (struct alert_finding[]){{3, TEXT("w"), TEXT("s"), 4, 5, 6, {.items = (struct slice[]){TEXT("p")}, .count = 1},
                                                          true, true, TEXT("v"), TEXT("d"), 7, true, true, 8,
-                                                         TEXT("e"), ALERT_SCOPE_SENDER}}, 1}}},
+                                                         TEXT("e"), ALERT_SCOPE_SENDER}}, .count = 1}}},
     "01be84010102a26d6503a56c6f63616c04a377687983010102020391de0011010302a17703a1730404050506060791a17008c309c3"
     "0aa1760ba1640c070dc30ec30f0810a1651101"},
 {{.type = COMMAND_ALERT_CLOSE, .body.alert_close = {7, TEXT("n")}},
@@ -423,12 +423,12 @@
 {{.type = COMMAND_MAILBOX_TAKE,
   .body.mailbox_take = {.facts = {.sender_name = TEXT("n"), .visitors = 4}, .comment = TEXT("c"), .comment_by = TEXT("b")}},
     "01de84010102a26d6503a56c6f63616c04a377687983058207a16e08040ca1630da162"},
-{{.type = COMMAND_ALERTS_CLOSE, .body.alerts_close = {{(struct closed_alert[]){{7}, {9}}, 2}, 3, TEXT("n"), 0}},
+{{.type = COMMAND_ALERTS_CLOSE, .body.alerts_close = {{.items = (struct closed_alert[]){{7}, {9}}, .count = 2}, 3, TEXT("n"), 0}},
     "01e684010102a26d6503a56c6f63616c04a3776879830192810107810109020303a16e"},
 {{.type = COMMAND_ALERT_ACCEPT, .body.alert_accept = {7}},
     "01df84010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_WATCH_ADD,
-  .body.watch_add = {TEXT("n"), TEXT("s"), {(struct observable[]){{TEXT("t"), TEXT("v")}}, 1}, 2}},
+  .body.watch_add = {TEXT("n"), TEXT("s"), {.items = (struct observable[]){{TEXT("t"), TEXT("v")}}, .count = 1}, 2}},
     "01c084010102a26d6503a56c6f63616c04a37768798401a16e02a17303918201a17402a1760402"},
 {{.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {TEXT("n")}},
     "01c184010102a26d6503a56c6f63616c04a37768798101a16e"},
@@ -456,7 +456,7 @@
 {{.type = COMMAND_ARCHIVE_ADVANCE, .body.archive_advance = {3, 4, 5, .error = TEXT("e")}},
     "017a84010102a26d6503a56c6f63616c04a37768798401030204030504a165"},
 {{.type = COMMAND_ARCHIVE_COUNT,
-  .body.archive_count = {3, 4, {(struct archive_month[]){{24300, true, 5, 6, 7, true, 0, 0}}, 1}, 8}},
+  .body.archive_count = {3, 4, {.items = (struct archive_month[]){{24300, true, 5, 6, 7, true, 0, 0}}, .count = 1}, 8}},
     "017b84010102a26d6503a56c6f63616c04a3776879840103020403918601cd5eec02c303050406050706c30408"},
 {{.type = COMMAND_ARCHIVE_REPAIR, .body.archive_repair = {3, {4, 5, 6}}},
     "017c84010102a26d6503a56c6f63616c04a37768798201030283010402050306"},
@@ -524,8 +524,8 @@
     "010784010102a26d6503a56c6f63616c04a377687982010707a24352"},
 /* The fields of PRECONDITION_LEVEL. */
 {{.type = COMMAND_RECORDS_PUT,
-  .body.records_put = {.records = {records, 1},
-                       .sources = {(struct record_source[]){{1, TEXT("S"), TEXT("7"), 2}}, 1}}},
+  .body.records_put = {.records = {.items = records, .count = 1},
+                       .sources = {.items = (struct record_source[]){{1, TEXT("S"), TEXT("7"), 2}}, .count = 1}}},
     "011584010102a26d6503a56c6f63616c04a377687982029187010102a15303a234320403050406c404626f6479079182010202c409612e6578616d706c65"
     "059184010102a15303a1370402"},
 {{.type = COMMAND_OPERATOR_PUT,

@@ -186,7 +186,8 @@ static void export_some(uint64_t count)
     const uint64_t mark = counters()->mark;
     struct export_reject reject = {.sequence = mark + 1, .reason = slice_of("bad")};
     struct command command = advance_command(mark, mark + count);
-    command.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+    command.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     (void)apply_both(command);
 }
 

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/units.h"
 #include "block_table.h"
 #include "equal_bodies.h"
 #include "packed_keys.h"
@@ -22,8 +23,6 @@
 #include "store_fixture.h"
 #include "store_state.h"
 
-#define HOUR_MS UINT64_C(3600000)
-#define DAY_MS RETENTION_DAY_MS
 #define START_MS UINT64_C(1790000000000)
 
 #define BATCH 1000U
@@ -403,8 +402,8 @@ static void export_some(void)
         struct export_reject reject = {.sequence = records[draw(bundle.count)].sequence};
         struct command advance = advance_command(export_now().mark, expected);
         world.entries[reject.sequence].is_dead = draw(2) == 0;
-        advance.body.export_advance.rejects =
-            (struct codec_list){&reject, world.entries[reject.sequence].is_dead};
+        advance.body.export_advance.rejects = (union list_of_export_reject){
+            .items = &reject, .count = world.entries[reject.sequence].is_dead};
         apply(advance);
         world.mark = expected;
     }
@@ -558,9 +557,11 @@ static bool rekey_some(void)
         buffer_release(&packed);
     }
     if (is_due) {
-        APPLY(INDEX_REKEY,
-              .index_rekey = {
-                  work.after, work.through, {rekeys, work.records.count}, 16, work.level});
+        APPLY(INDEX_REKEY, .index_rekey = {work.after,
+                                           work.through,
+                                           {.items = rekeys, .count = work.records.count},
+                                           16,
+                                           work.level});
     }
     arena_release(&arena);
     return is_due;
@@ -823,7 +824,8 @@ static void test_gaps_among_pending(void **state)
     CHECK_U64(world.fixture.outcome.value, 0);
     APPLY(RECORDS_EXPIRE, .records_expire = {400, RETENTION_WEB, true, true});
     CHECK_U64(world.fixture.outcome.value, 400);
-    advance.body.export_advance.rejects = (struct codec_list){rejects, 2};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = rejects, .count = 2};
     apply(advance);
     CHECK_U64(export_now().dead_lettered, 1);
     CHECK_U64(export_now().delivered, 9);
@@ -874,7 +876,8 @@ static void refuse_in_cloud(void)
 {
     struct export_reject reject = {.sequence = 2};
     struct command advance = advance_command(0, world.last);
-    advance.body.export_advance.rejects = (struct codec_list){&reject, 1};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     apply(advance);
 }
 
@@ -913,12 +916,13 @@ static void test_overtaken_choice(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct deleted_record records[] = {{1}, {2}};
-        const struct command command = {.type = COMMAND_RECORDS_DELETE,
-                                        .body.records_delete = {.records = {records, 2},
-                                                                .message_count = 2,
-                                                                .oldest_ms = START_MS - 20 * DAY_MS,
-                                                                .newest_ms = START_MS - 20 * DAY_MS,
-                                                                .seen = 3}};
+        const struct command command = {
+            .type = COMMAND_RECORDS_DELETE,
+            .body.records_delete = {.records = {.items = records, .count = 2},
+                                    .message_count = 2,
+                                    .oldest_ms = START_MS - 20 * DAY_MS,
+                                    .newest_ms = START_MS - 20 * DAY_MS,
+                                    .seen = 3}};
         check_row(rows[i].name);
         begin(10, true);
         set_days(RETENTION_MAIL, 10);

@@ -3,11 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/units.h"
 #include "store/habit.h"
 
 #include "store_fixture.h"
 
-#define MINUTE_MS UINT64_C(60000)
 #define HOUR UINT64_C(60)
 #define DAY (24 * HOUR)
 #define WEEK (7 * DAY)

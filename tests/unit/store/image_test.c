@@ -344,7 +344,7 @@ static void test_map_full(void **state)
     CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
     for (uint64_t i = 1; i < 100 && !failed(status); i++) {
         struct command command = record_command(i);
-        ((struct record_put *)command.body.records_put.records.items)->body =
+        command.body.records_put.records.items->body =
             (struct slice){.data = body, .size = sizeof body};
         status = fixture_try(&fixture, command);
         if (!failed(status)) {

@@ -329,7 +329,7 @@ static bool opens_all(struct model *model, size_t key)
 static void check_passwords(struct model *model)
 {
     struct arena arena = {0};
-    struct codec_list list;
+    union list_of_credential_view list;
     CHECK_OK(store_credentials(model->fixture.store, &arena, &list));
     const struct credential_view *rows = list.items;
     for (size_t i = 0; i < list.count; i++) {

@@ -195,7 +195,7 @@ static void report_gap(struct fixture *fixture, char run)
     apply(fixture,
           (struct command)COMMAND(
               GAPS_NOTE, .gaps_note = {.reader = {.log = TEXT("mail_logs"), .run = {&run, 1}},
-                                       .gaps = {&span, 1}}));
+                                       .gaps = {.items = &span, .count = 1}}));
 }
 
 /* A small letter is an import that reports the gap, and its capital undoes that import. */
@@ -279,7 +279,7 @@ static void test_a_removed_user_creates_no_token(void **state)
 static void test_level_9_revokes_the_tokens_of_removed_users(void **state)
 {
     struct fixture fixture;
-    struct codec_list tokens;
+    union list_of_api_token_view tokens;
     struct command create =
         COMMAND(API_TOKEN_CREATE, .api_token_create = {TEXT("t"), ROLE_ADMIN, HASH, UINT32_MAX});
     (void)state;

@@ -35,7 +35,8 @@ static struct command rejection(uint64_t from, uint64_t to, uint64_t sequence)
     static struct export_reject reject;
     struct command command = advance_command(from, to);
     reject = (struct export_reject){.sequence = sequence, .reason = slice_of("bad")};
-    command.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+    command.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     return command;
 }
 
@@ -284,7 +285,7 @@ static void test_trim(void **state)
     CHECK_U64(fixture.outcome.value, 1);
     check_row("a dead letter is not");
     struct command again = record_command(5);
-    ((struct record_put *)again.body.records_put.records.items)->revision = 0;
+    again.body.records_put.records.items->revision = 0;
     CHECK_U64(fixture_apply(&fixture, again), REFUSAL_NONE);
     CHECK_U64(fixture.outcome.value, 0);
 
@@ -538,9 +539,9 @@ static struct command merged_command(uint64_t number, uint64_t revision, const c
 {
     static struct record_source source;
     struct command command = record_command(number);
-    ((struct record_put *)command.body.records_put.records.items)->revision = revision;
+    command.body.records_put.records.items->revision = revision;
     source = (struct record_source){1, slice_of("SA"), slice_of(source_id), 1};
-    command.body.records_put.sources = (struct codec_list){.items = &source, .count = 1};
+    command.body.records_put.sources = (union list_of_record_source){.items = &source, .count = 1};
     return command;
 }
 

@@ -156,7 +156,8 @@ static struct command rejection(uint64_t from, uint64_t to, uint64_t sequence)
     static struct export_reject reject;
     struct command command = advance_command(from, to);
     reject = (struct export_reject){.sequence = sequence, .reason = slice_of("bad")};
-    command.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+    command.body.export_advance.rejects =
+        (union list_of_export_reject){.items = &reject, .count = 1};
     return command;
 }
 

@@ -524,14 +524,15 @@ static void test_leftovers_of_other_clusters(void **state)
     };
     struct command init = cluster_init_command();
     struct registration_view view;
-    struct codec_list unpacked;
+    union list_of_registration_leftover unpacked;
     struct buffer packed = {0};
     struct arena arena = {0};
     struct fixture fixture;
     (void)state;
     fixture_open(&fixture);
     init.body.cluster_init.member.level = STORE_LEVEL;
-    init.body.cluster_init.leftovers = (struct codec_list){.items = brought, .count = 4};
+    init.body.cluster_init.leftovers =
+        (union list_of_registration_leftover){.items = brought, .count = 4};
     CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
     read_registration(&fixture, &arena, &view);
     CHECK_U64(view.leftovers.count, 3);
@@ -657,7 +658,7 @@ static void test_leftovers_are_limited(void **state)
     forget_registrations(&fixture, epoch);
     read_registration(&fixture, &arena, &view);
     CHECK_U64(view.leftovers.count, STORE_LEFTOVERS_MAX);
-    CHECK_SLICE(((struct registration_leftover *)view.leftovers.items)->serial, slice_of("S2"));
+    CHECK_SLICE(view.leftovers.items->serial, slice_of("S2"));
     CHECK_U64(fixture_apply(&fixture, confirm), REFUSAL_EPOCH);
     confirm.body.registration_confirm.epoch = epoch;
     CHECK_U64(fixture_apply(&fixture, confirm), REFUSAL_NONE);

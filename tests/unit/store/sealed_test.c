@@ -301,9 +301,9 @@ static void apply(struct life *life, struct command command)
     check_row("");
 }
 
-static struct codec_list present_members(struct life *life)
+static union list_of_member present_members(struct life *life)
 {
-    struct codec_list members;
+    union list_of_member members;
     CHECK_OK(store_members(life->fixture.store, &life->arena, &members));
     struct member *all = members.items;
     size_t count = 0;
@@ -326,7 +326,7 @@ static struct slice check_of(uint64_t epoch)
 static void begin_rotation(struct life *life)
 {
     static struct key_holder holders[STORE_MEMBERS_MAX];
-    struct codec_list members = present_members(life);
+    union list_of_member members = present_members(life);
     const struct member *all = members.items;
     for (size_t i = 0; i < members.count; i++) {
         holders[i] = (struct key_holder){.node_id = all[i].node_id, .wrapped = slice_of("wrapped")};
@@ -363,7 +363,7 @@ static void reseal(struct life *life)
 
 static void end_rotation(struct life *life)
 {
-    struct codec_list members = present_members(life);
+    union list_of_member members = present_members(life);
     const struct member *all = members.items;
     for (size_t i = 0; i < members.count; i++) {
         apply(life,
@@ -511,7 +511,8 @@ static void live_records(struct life *life)
         {1, .reason = {0}}, {2, .reason = {0}}, {3, .reason = {0}}};
     struct command advance = advance_command(0, 3);
     rejects[0].reason = rejects[1].reason = rejects[2].reason = slice_of("bad");
-    advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = 3};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = rejects, .count = 3};
     for (uint64_t i = 1; i <= 4; i++) {
         step(life, record_command(i));
     }
@@ -522,7 +523,8 @@ static void live_records(struct life *life)
     STEP(life, INDEX_CONVERT, .index_convert = {7, 1});
     STEP(life, INDEX_REKEY, .index_rekey = {.steps = 1});
     STEP(life, RECORDS_COMPRESS,
-         .records_compress = {{&(struct compressed_block){slice_of("no frame")}, 1}});
+         .records_compress = {
+             {.items = &(struct compressed_block){slice_of("no frame")}, .count = 1}});
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
     STEP(life, EXPORT_CONSENT, .export_consent = {.consent = CONSENT_GIVEN});
     STEP(life, EXPORT_SELECT, .export_select = {true});
@@ -546,21 +548,22 @@ static void live_actions(struct life *life)
          .remedy_ask = {{slice_of("fedcba9876543210"), slice_of("domain"), slice_of("a.example"),
                          slice_of("Gateways"), slice_of("list"), slice_of("List"), slice_of("why")},
                         REMEDY_LIST,
-                        {(struct slice[]){slice_of("esa1")}, 1},
+                        {.items = (struct slice[]){slice_of("esa1")}, .count = 1},
                         {0},
                         0,
                         0,
                         .casebook = 0});
     STEP(life, REMEDY_SETTLE,
          .remedy_settle = {2, .outcome = {slice_of("esa1"), ACTION_DONE, .error = {0}}});
-    struct remedy_ask block = {.ask = {.request_id = slice_of("a batch of one .")},
-                               .remedy = REMEDY_LIST,
-                               .appliances = {(struct slice[]){slice_of("esa1")}, 1},
-                               .term_id = slice_of("the thirty-two bytes of its term"),
-                               .expires_ms = 9};
+    struct remedy_ask block = {
+        .ask = {.request_id = slice_of("a batch of one .")},
+        .remedy = REMEDY_LIST,
+        .appliances = {.items = (struct slice[]){slice_of("esa1")}, .count = 1},
+        .term_id = slice_of("the thirty-two bytes of its term"),
+        .expires_ms = 9};
     struct remedy_settle listed = {3, .outcome = {slice_of("esa1"), .state = ACTION_DONE}};
-    STEP(life, REMEDIES_ASK, .remedies_ask = {{&block, 1}});
-    STEP(life, REMEDIES_SETTLE, .remedies_settle = {{&listed, 1}});
+    STEP(life, REMEDIES_ASK, .remedies_ask = {{.items = &block, .count = 1}});
+    STEP(life, REMEDIES_SETTLE, .remedies_settle = {{.items = &listed, .count = 1}});
     block.ask.request_id = slice_of("a batch and case");
     STEP(life, CONTAINMENT,
          .containment = {.opening = {{.key = slice_of("its key"),
@@ -568,15 +571,18 @@ static void live_actions(struct life *life)
                                       .tlp = TLP_AMBER},
                                      slice_of("its wave"),
                                      0},
-                         .batch = {{&block, 1}}});
+                         .batch = {{.items = &block, .count = 1}}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
-             {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true, 0},
-                                           {.serial = slice_of("B")}},
-              2},
-             {&(struct appliance_source){slice_of("A"), 2, slice_of("mx1:/spool")}, 1}});
+             {.items = (struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1,
+                                                     true, 0},
+                                                    {.serial = slice_of("B")}},
+              .count = 2},
+             {.items = &(struct appliance_source){slice_of("A"), 2, slice_of("mx1:/spool")},
+              .count = 1}});
     struct log_span gap = {.serial = slice_of("B"), .from_ms = 1, .until_ms = UINT64_MAX / 2};
-    STEP(life, GAPS_NOTE, .gaps_note = {.reader.log = slice_of("cef"), .gaps = {&gap, 1}});
+    STEP(life, GAPS_NOTE,
+         .gaps_note = {.reader.log = slice_of("cef"), .gaps = {.items = &gap, .count = 1}});
     STEP(life, GAP_ACCEPT, .gap_accept = {1});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
@@ -606,7 +612,8 @@ static void live_deletion(struct life *life)
     }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
     struct refused_record refused = {.serial = slice_of("S"), .id = slice_of("7")};
-    STEP(life, RECORDS_REFUSE, .records_refuse = {.run = slice_of("r"), .records = {&refused, 1}});
+    STEP(life, RECORDS_REFUSE,
+         .records_refuse = {.run = slice_of("r"), .records = {.items = &refused, .count = 1}});
     STEP(life, RECORDS_UNDO,
          .records_undo = {.run = slice_of("r"), .is_first = true, .is_last = true});
 }
@@ -631,7 +638,7 @@ static void live_archive(struct life *life)
                             .key_epoch = life->epoch});
     STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, .error = slice_of("429")});
     struct archive_month month = {.month = 24300, .count = 2, .sequence = 2, .absent_count = 1};
-    STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
+    STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {.items = &month, .count = 1}, 2});
     STEP(life, ARCHIVE_REPAIR, .archive_repair = {1, {1, 5, 5}});
     STEP(life, ARCHIVE_FORGET, .archive_forget = {1});
     STEP(life, ARCHIVE_GAP, .archive_gap = {2, 5, {3, 6, 7}});
@@ -673,7 +680,7 @@ static void live_outside(struct life *life)
     STEP(life, WATCH_ADD, .watch_add = {.name = slice_of("w"), .search = slice_of("class:threat")});
     STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
     struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
-    STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {&finding, 1}});
+    STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {.items = &finding, .count = 1}});
     STEP(life, ALERT_CLOSE, .alert_close = {1, slice_of("note")});
     STEP(life, ALERT_REOPEN, .alert_reopen = {1});
     STEP(life, RELEASE_ASK, .release_ask = {.serial = slice_of("S"), .mid = 1});
@@ -733,7 +740,8 @@ static void live_mailbox(struct life *life)
                           .claimed_mails = slice_of("claimed")});
     STEP(life, ALERT_ACCEPT, .alert_accept = {1});
     STEP(life, ALERTS_CLOSE,
-         .alerts_close = {.alerts = {&(struct closed_alert){1}, 1}, .verdict = ALERT_VERDICT_SPAM});
+         .alerts_close = {.alerts = {.items = &(struct closed_alert){1}, .count = 1},
+                          .verdict = ALERT_VERDICT_SPAM});
 }
 
 /* Somebody is admitted while a rotation is under way; and one goes. */
@@ -756,14 +764,20 @@ static void live_cases(struct life *life)
 {
     static struct observable domain;
     domain = (struct observable){slice_of("domain"), slice_of("a.example")};
-    const struct codec_list one = {.items = &domain, .count = 1};
+    const union list_of_observable one = {.items = &domain, .count = 1};
     const struct case_content content = {
         .cloud_id = slice_of("casebook-1"), .title = slice_of("title"), .tlp = TLP_AMBER};
     struct case_content other = content;
     other.cloud_id = slice_of("casebook-2");
     STEP(life, CASE_NEW,
-         .case_new = {
-             slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true, {0}});
+         .case_new = {slice_of("r"),
+                      slice_of("key"),
+                      slice_of("title"),
+                      {0},
+                      TLP_AMBER,
+                      {.count = 0},
+                      true,
+                      {0}});
     STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one, slice_of("wave"), 0});
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
@@ -813,8 +827,9 @@ static void live_block(struct life *life)
                                              .body = slice_of("body"),
                                              .keys = {.items = &key, .count = 1}};
         }
-        apply(life, (struct command){.type = COMMAND_RECORDS_PUT,
-                                     .body.records_put.records = {records, BLOCK / 8}});
+        apply(life,
+              (struct command){.type = COMMAND_RECORDS_PUT,
+                               .body.records_put.records = {.items = records, .count = BLOCK / 8}});
     }
     CHECK_OK(store_export(life->fixture.store, &life->arena, &export));
     apply(life, advance_command(export.mark, export.last_sequence - 16));

@@ -20,15 +20,17 @@ static enum refusal put(struct fixture *fixture, struct record_put record)
 {
     record.kind = 1;
     record.serial = slice_of("SER");
-    return fixture_apply(fixture, (struct command){.type = COMMAND_RECORDS_PUT,
-                                                   .body.records_put.records = {&record, 1}});
+    return fixture_apply(
+        fixture, (struct command){.type = COMMAND_RECORDS_PUT,
+                                  .body.records_put.records = {.items = &record, .count = 1}});
 }
 
 static void put_with_key(struct fixture *fixture, const char *id, uint64_t revision, uint64_t kind,
                          const char *value)
 {
     struct index_key key = {.kind = kind, .value = slice_of(value)};
-    const struct record_put record = {.id = slice_of(id), .revision = revision, .keys = {&key, 1}};
+    const struct record_put record = {
+        .id = slice_of(id), .revision = revision, .keys = {.items = &key, .count = 1}};
     CHECK_U64(put(fixture, record), REFUSAL_NONE);
 }
 

@@ -153,7 +153,8 @@ static void advance_some(struct fixture *fixture)
         rejects[count++] = (struct export_reject){.sequence = at, .reason = slice_of("bad")};
         model.entries[at].dead = true;
     }
-    command.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = count};
+    command.body.export_advance.rejects =
+        (union list_of_export_reject){.items = rejects, .count = count};
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
     model.mark = to;
 }
@@ -750,9 +751,9 @@ static void put_revised(struct fixture *fixture)
                                  .id = slice_of(id),
                                  .revision = i,
                                  .observed_at_ms = 1000 * i,
-                                 .keys = {&key, 1}};
+                                 .keys = {.items = &key, .count = 1}};
         const struct command command = {.type = COMMAND_RECORDS_PUT,
-                                        .body.records_put.records = {&put, 1}};
+                                        .body.records_put.records = {.items = &put, .count = 1}};
         CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
     }
 }
@@ -812,14 +813,15 @@ static void test_count_of_two_keys(void **state)
     (void)convert(&fixture);
     for (uint64_t i = 0; i < COUNT; i++) {
         (void)decimal_write(i % REVISED_AT, ids[i % 10]);
-        records[i % 10] =
-            (struct record_put){.kind = 1,
-                                .serial = slice_of("S"),
-                                .id = slice_of(ids[i % 10]),
-                                .revision = i,
-                                .keys = {query.keys + (i < BOTH ? 0 : i % 2), i < BOTH ? 2 : 1}};
-        const struct command command = {.type = COMMAND_RECORDS_PUT,
-                                        .body.records_put.records = {records, 10}};
+        records[i % 10] = (struct record_put){
+            .kind = 1,
+            .serial = slice_of("S"),
+            .id = slice_of(ids[i % 10]),
+            .revision = i,
+            .keys = {.items = query.keys + (i < BOTH ? 0 : i % 2), .count = i < BOTH ? 2 : 1}};
+        const struct command command = {
+            .type = COMMAND_RECORDS_PUT,
+            .body.records_put.records = {.items = records, .count = 10}};
         CHECK(i % 10 < 9 || fixture_apply(&fixture, command) == REFUSAL_NONE);
     }
     CHECK_OK(store_flush(fixture.store));

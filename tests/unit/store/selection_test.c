@@ -1149,7 +1149,8 @@ static void store_parts_at(struct fixture *fixture, uint32_t message, uint64_t a
                                 .body.records_put.records = {.items = records, .count = PARTS}};
     CHECK_U64(fixture_apply(fixture, put), REFUSAL_NONE);
     struct command advance = advance_command(export->mark, export->last_sequence);
-    advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = count};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = rejects, .count = count};
     CHECK_U64(fixture_apply(fixture, advance), REFUSAL_NONE);
 }
 

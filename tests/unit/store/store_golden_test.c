@@ -135,7 +135,8 @@ static const struct command after_registering[] = {
                               .from_index = 9}},
     {.type = COMMAND_RECOVERY_KEY_TAKE, .body.recovery_key_take.key_epoch = 1},
     {.type = COMMAND_KEY_ROTATE,
-     .body.key_rotate = {2, TEXT(HASH), TEXT("C is no member any more"), {holders, 1}}},
+     .body.key_rotate =
+         {2, TEXT(HASH), TEXT("C is no member any more"), {.items = holders, .count = 1}}},
     {.type = COMMAND_CHECKPOINT},
 };
 
@@ -170,7 +171,8 @@ static void fill_registering(struct fixture *fixture)
                                              {4086, .reason = TEXT("bad, too")},
                                              {4087, .reason = TEXT("no such type")}};
     struct command advance = advance_command(TRIMMED, 4090);
-    advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = 3};
+    advance.body.export_advance.rejects =
+        (union list_of_export_reject){.items = rejects, .count = 3};
     apply_all(fixture, before_registered, sizeof before_registered / sizeof before_registered[0]);
     put_records(fixture, 1, TRIMMED);
     apply(fixture, advance_command(0, TRIMMED));

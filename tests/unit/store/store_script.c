@@ -25,7 +25,8 @@ static struct command export_command(struct script *script, const struct export_
     if (script_random(script, 3) == 0) {
         reject = (struct export_reject){.sequence = export->mark + 1 + script_random(script, 3),
                                         .reason = slice_of("bad")};
-        command.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+        command.body.export_advance.rejects =
+            (union list_of_export_reject){.items = &reject, .count = 1};
     }
     if (script_random(script, 8) == 0) {
         command.body.export_advance.from++;
@@ -182,7 +183,8 @@ static struct command case_command(struct script *script)
     static const char *const values[] = {"a.example", "b.example", "c.example", "d.example"};
     static struct observable observables[2];
     static struct case_text text;
-    const struct codec_list list = {.items = observables, .count = 1 + script_random(script, 2)};
+    const union list_of_observable list = {.items = observables,
+                                           .count = 1 + script_random(script, 2)};
     uint64_t id = 1 + script_random(script, 4);
     struct slice request = {.data = values[script_random(script, 4)], .size = 9};
     for (size_t i = 0; i < 2; i++) {

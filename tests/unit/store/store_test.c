@@ -33,8 +33,9 @@ static void test_life(void **state)
 
     CHECK_OK(store_cluster(fixture.store, &arena, &cluster));
     CHECK_SLICE(cluster.name, slice_of("mail"));
-    CHECK_OK(store_members(fixture.store, &arena, &list));
-    CHECK_U64(list.count, 3);
+    union list_of_member members;
+    CHECK_OK(store_members(fixture.store, &arena, &members));
+    CHECK_U64(members.count, 3);
     struct registration_view registration;
     CHECK_OK(store_registration(fixture.store, &arena, &registration));
     CHECK_U64(registration.state, REGISTRATION_REGISTERED);

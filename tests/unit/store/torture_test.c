@@ -169,8 +169,8 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     } view;
     switch (query) {
     case 0: return store_cluster(store, arena, &view.cluster);
-    case 1: return store_members(store, arena, &list);
-    case 2: return store_join_tokens(store, arena, &list);
+    case 1: return store_members(store, arena, &(union list_of_member){0});
+    case 2: return store_join_tokens(store, arena, &(union list_of_join_token_view){0});
     case 3: return store_registration(store, arena, &view.registration);
     case 4: return store_credential(store, arena, slice_of(""), &view.credential);
     case 5: return store_outbox(store, arena, 0, 10, 1000, &list);

@@ -7,10 +7,9 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "base/units.h"
 #include "base/x509.h"
 #include "scratch.h"
-
-#define DAY_MS (24ULL * 3600 * 1000)
 
 static struct x509_subject subject_of(const char *name, uint8_t serial[8])
 {
