@@ -15,8 +15,8 @@
 
 enum json_view_number json_view_number_of(const char *field_name)
 {
-    static const char *const spans[] = {"age_ms", "uptime_ms", "deadline_ms", "heard_ms_ago",
-                                        "took_ms"};
+    static const char *const spans[] = {"age_ms",       "uptime_ms", "deadline_ms",
+                                        "heard_ms_ago", "took_ms",   "next_try_in_ms"};
     for (size_t i = 0; i < COUNT(spans); i++) {
         if (strcmp(field_name, spans[i]) == 0) {
             return JSON_VIEW_SPAN;

@@ -251,7 +251,7 @@ static const char *outcome_of(const struct message_record *record)
             return "failure";
         }
     }
-    return slice_is(record->disposition, "delivered") ? "success" : "unknown";
+    return slice_is(record->disposition, MESSAGE_DISPOSITION_DELIVERED) ? "success" : "unknown";
 }
 
 static bool has_malware(const struct message_record *record)
@@ -265,10 +265,11 @@ static bool has_malware(const struct message_record *record)
 
 static void put_event(struct writer *writer, const struct message_record *record, bool is_web)
 {
-    const bool is_allowed = slice_is(record->disposition, "delivered");
+    const bool is_allowed = slice_is(record->disposition, MESSAGE_DISPOSITION_DELIVERED);
     const bool is_alert = record_is_threat(record);
     const char *mail_category = record_is_file_verdict(record) ? "malware" : "email";
-    const char *web_action = slice_is(record->disposition, "dropped") ? "blocked" : "denied";
+    const char *web_action =
+        slice_is(record->disposition, MESSAGE_DISPOSITION_DROPPED) ? "blocked" : "denied";
     put_text(writer, FIELD_EVENT_ACTION,
              is_web ? slice_of(is_allowed ? "allowed" : web_action) : record->disposition);
     put_item(writer, FIELD_EVENT_CATEGORY, slice_of(is_web ? "web" : mail_category));

@@ -106,8 +106,8 @@ bool audit_action_exists(struct slice action)
 
 bool audit_line_is_refused(const struct rpc_audit_line *line)
 {
-    return line->outcome.size > 0 && !slice_is(line->outcome, "done") &&
-           !slice_is(line->outcome, "failed");
+    return line->outcome.size > 0 && !slice_is(line->outcome, ACTION_STATE_DONE) &&
+           !slice_is(line->outcome, ACTION_STATE_FAILED);
 }
 
 static struct coded read_deed(const struct rpc_audit_line *line, struct arena *arena)

@@ -61,10 +61,10 @@ static struct record_result result_of_request(const struct message_record *recor
                         ? web_category_name(request->category)
                         : request->category,
     };
-    if (slice_is(record->disposition, "rejected") &&
+    if (slice_is(record->disposition, MESSAGE_DISPOSITION_REJECTED) &&
         (request->status == HTTP_PROXY_LOGIN || request->status == HTTP_LOGIN)) {
         result.cause = slice_of(RESULT_CAUSE_LOGIN);
-    } else if (slice_is(record->disposition, "aborted")) {
+    } else if (slice_is(record->disposition, MESSAGE_DISPOSITION_ABORTED)) {
         result.cause = slice_of(RESULT_CAUSE_UNREACHABLE);
     } else if (slice_is(result.cause, RESULT_CAUSE_MALWARE)) {
         result.name = first_name(record, RECORD_NAME_THREAT);

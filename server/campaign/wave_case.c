@@ -350,13 +350,13 @@ static union list_of_rpc_wave_list omit_deleted(struct arena *arena,
     size_t count = 0;
     for (size_t i = 0; i < kept.count; i++) {
         const struct rpc_wave_list *list = kept.items + i;
-        if (slice_equal(list->list, slice_of("held"))) {
+        if (slice_is(list->list, PEOPLE_LIST_HELD)) {
             held = name_people(arena, list->rows);
         }
     }
     for (size_t i = 0; i < later.count; i++) {
         lists[count] = later.items[i];
-        if (slice_equal(lists[count].list, slice_of("stopped"))) {
+        if (slice_is(lists[count].list, PEOPLE_LIST_STOPPED)) {
             omit_people(arena, &lists[count], held);
         }
         count += lists[count].people > 0;

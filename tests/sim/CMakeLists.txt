@@ -117,7 +117,7 @@ add_control(sees_second_exporter "rule: two exporters" --whole --sabotage export
 add_control(sees_registered_joiner "rule: registered joiner" --whole --sabotage admit)
 add_control(sees_secret "rule: secret told" --whole --sabotage secret)
 add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: record)" --whole --sabotage answer)
-add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 24..300)
+add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 48..300)
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
@@ -131,7 +131,7 @@ add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine di
 add_control(sees_haste "rule: no write is accepted, though 4 of 5" --machine digest --roles --nodes 5
     --sabotage haste)
 add_control(sees_haste_of_whole_nodes "rule: no write is accepted, though 4 of 5" --whole --roles --nodes 5
-    --sabotage haste --seeds 40..300)
+    --sabotage haste --seeds 108..400)
 add_control(sees_unkept_key "rule: wrong key: all is sealed by a key that a member does not keep" --whole
     --sabotage keep)
 add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key

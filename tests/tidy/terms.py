@@ -42,7 +42,7 @@ RETIRED_JAPANESE = {
 }
 RETIRED_IN_CATALOGUE = {
     r"\bthe cloud\b(?! service)|クラウド[がでとにのはへを]": "Cisco XDR",
-    r"(?<!muster-)\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
+    r"(?<!muster-)\bsnapshots?\b(?! of OpenSearch|\.[a-z])|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
 }
 # The `en` of these areas is stored, so it stays as it was released.
 STORED_AREAS = ("audit", "stored", "stored_records")

@@ -30,6 +30,9 @@ awk -f "$here/rooms.awk" "$here/order.txt" "$work/files" "$work/lines" >"$work/c
     grep -v '^base/alloc\.c:' || true; } | rule 'allocate by base/alloc.h, so that a test can make it fail'
 { grep -rnE '\b(TODO|FIXME|XXX|HACK)\b' $rooms deploy tests --include='*.[ch]' --include='*.sh' --include='*.py' |
     grep -v 'tests/tidy/' || true; } | rule 'a note to self belongs in an issue'
+words='state|standing|role|kind|disposition|class|fate|list|reason|verdict|through|step|registration|outcome'
+{ grep -rnE --include='*.c' "slice_(is|equal)\([^,()]*(\.|->)($words), (slice_of\()?\"" $rooms || true; } |
+    rule 'compare a word with its constant from the schema, so that a misspelling does not compile'
 find $rooms tests -name '*.[ch]' -empty | rule 'open with a comment that says what the file is for'
 xargs awk '
     FNR == 1 { opening = $0 == "/*" }

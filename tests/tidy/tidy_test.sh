@@ -110,6 +110,7 @@ include 'climb no walls' server/node '"../https/http.h"'
 broken 'banned function' store/banned.c "${head}int f(void) { return atoi(\"1\"); }\n"
 broken 'allocate by base/alloc.h' store/copy.c "${head}char *f(void) { return strdup(\"a\"); }\n"
 broken 'allocate by base/alloc.h' base/inline.h "${head}static void *f(void) { return calloc(1, 1); }\n"
+broken 'compare a word with its constant' store/word.c "${head}bool f(void) { return slice_is(copy->state, \"x\"); }\n"
 broken 'a note to self' store/later.c "$head/* TODO */\n"
 broken 'open with a comment' store/empty.c ''
 broken 'open with a comment' store/bare.c "#include <stdint.h>\n/* SPDX-License-Identifier: Apache-2.0 */\n"

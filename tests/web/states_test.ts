@@ -284,6 +284,15 @@ test('without a quorum all can be read, as of when, and what changes things is o
   });
 });
 
+test('a node that has never heard a leader does not show its data as current', async () => {
+  await stage.visit({ state: 'no quorum' }, async page => {
+    stage.mock.world.status.freshness.age_ms = null;
+    await page.reload();
+    await page.getByText(/Showing data from mx1 as of an unknown time/).waitFor();
+    await page.getByText('as of an unknown time', { exact: true }).waitFor();
+  });
+});
+
 test('while new mail is not being stored every page says so, and a retired appliance can be forgotten', async () => {
   await stage.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('row', { name: /wsa1.* Active .* Access .* 1,840 2\.5%/ }).waitFor();

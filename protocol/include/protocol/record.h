@@ -74,9 +74,6 @@ enum record_kind {
 /* From this feature level on, the keys have the class "stopped", every finding of a verdict, and more reasons. */
 #define RECORD_STOPPED_LEVEL 8
 
-/* From this feature level on, a message has the policies, filters, quarantines and gateways of its earlier MIDs. */
-#define RECORD_CHAIN_LEVEL 8
-
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
 #define RECORD_KEYS_LEVEL_MAX 8
 
@@ -230,7 +227,6 @@ struct proxy_request {
 };
 #define REQUEST_CONTENT_PICTURE "picture"
 #define REQUEST_CONTENT_OTHER "other"
-#define REQUEST_CONTENT_LEVEL 7
 
 /*
  * One tracked message. Texts are UTF-8 without NUL (bytes that are not are replaced by U+FFFD when
@@ -312,8 +308,7 @@ const struct record_form *record_form_of(const struct message_record *record);
  * verdict. */
 void record_add_caption(struct message_record *record, struct arena *arena);
 
-/* The feature levels that added most facts: see fact_table.h. */
-#define MESSAGE_RECORD_LEVEL 2
+/* The feature level that added the facts of a message's route: see fact_table.h. */
 #define MESSAGE_ROUTE_LEVEL 4
 
 /* Take off what members of a cluster of this level, which is at least 8, cannot read. */

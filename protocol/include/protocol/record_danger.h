@@ -67,7 +67,4 @@ struct coded danger_warning(struct arena *arena, struct danger danger);
 /* An upper bound of what that field adds to an encoded answer. */
 #define DANGER_SIZE_MAX 400U
 
-#define DANGER_FIELD(type, tag)                                                                    \
-    CODEC_NESTED_OPTIONAL(type, tag, danger, CODEC_MESSAGE, 0, &coded_codec)
-
 #endif

@@ -14,8 +14,6 @@
 #include "store/schema/imports.h"
 #include "store/schema/types.h"
 
-#define DELETION_LEVEL 4
-
 /* Stored: never renumbered. */
 enum deletion_reason {
     DELETION_AGE = 0,

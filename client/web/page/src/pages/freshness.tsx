@@ -26,17 +26,17 @@ type Asked = Pick<Reply<unknown>, 'at' | 'error' | 'again'>;
 export const feedCommand = 'muster-feed --format mail_logs --follow /data/pub/mail_logs/mail.current';
 
 /* "up to date" only while updates come; else the time of the data. */
-export function Freshness({ reply, age = 0 }: { reply: Asked; age?: number | undefined }) {
+export function Freshness({ reply, age = 0 }: { reply: Asked; age?: number | null | undefined }) {
   if (!reply.at) {
     return null;
   }
-  const at = reply.at - age;
-  const old = silent.value || age > 5000 || reply.error;
+  const at = reply.at - (age ?? 0);
+  const old = silent.value || age === null || age > 5000 || reply.error;
   const known = Math.max(at, knownUntil.value);
   const fresh = now.value - known < 5000 ? t('just_updated') : t('up_to_date', { ago: ago(known) });
   return (
     <span class="dim" data-fresh={old ? 'no' : 'yes'}>
-      {old ? t('as_of', { time: moment(new Date(at)) }) : fresh}
+      {old ? t('as_of', { time: age === null ? t('time_unknown') : moment(new Date(at)) }) : fresh}
     </span>
   );
 }

@@ -60,6 +60,7 @@ function ProblemNote({ problem }: { problem: Problem }) {
 /* Who is silent, and as of when this node knows what it shows. */
 function NoQuorum({ status }: { status: ClusterStatus }) {
   const silent = status.members.filter(member => !member.self && !member.connected);
+  const age = status.freshness.age_ms;
   return (
     <div class="note bad" role="alert">
       <Icon name="warn" />
@@ -68,7 +69,7 @@ function NoQuorum({ status }: { status: ClusterStatus }) {
         {t('no_quorum', {
           who: silent.map(member => member.name).join(', ') || '?',
           node: status.node_name,
-          time: moment(new Date(Date.now() - status.freshness.age_ms)),
+          time: age === null ? t('time_unknown') : moment(new Date(Date.now() - age)),
         })}
       </span>
     </div>

@@ -104,6 +104,7 @@ export const sentences = {
   span_h: ['{n} h', '{n} 時間'],
   up_to_date: ['up to date, {ago}', '{ago}に更新'],
   as_of: ['as of {time}', '{time} 時点'],
+  time_unknown: ['an unknown time', '不明な'],
   just_updated: ['up to date, just now', 'たった今更新'],
   any_time: ['Any time', '全期間'],
   last_1: ['Last hour', '直近 1 時間'],
