@@ -12,19 +12,28 @@
 #include "base/utf8.h"
 
 static const struct codec_field value_fields[] = {
-    CODEC_FIELD(struct coded_value, 1, name, CODEC_TEXT, CODED_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct coded_value, 2, text, CODEC_TEXT, CODED_VALUE_SIZE_MAX),
-    CODEC_OPTIONAL(struct coded_value, 3, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct coded_value, 4, at_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct coded_value, 5, code, CODEC_TEXT, CODED_CODE_SIZE_MAX),
+    CODEC_EXPLAINED(struct coded_value, 1, name, CODEC_TEXT, CODED_NAME_SIZE_MAX, false, NULL,
+                    "The name of the value, as in the code's sentence. A value of a cause is named "
+                    "like `reason.host`."),
+    CODEC_EXPLAINED(struct coded_value, 2, text, CODEC_TEXT, CODED_VALUE_SIZE_MAX, true, NULL,
+                    "The value, if it is a text. For a cause, its English."),
+    CODEC_EXPLAINED(struct coded_value, 3, count, CODEC_U64, UINT64_MAX, true, NULL,
+                    "The value, if it is a number."),
+    CODEC_EXPLAINED(struct coded_value, 4, at_ms, CODEC_U64, UINT64_MAX, true, NULL,
+                    "The value, if it is a time."),
+    CODEC_EXPLAINED(struct coded_value, 5, code, CODEC_TEXT, CODED_CODE_SIZE_MAX, true, NULL,
+                    "For a cause: its code, unless another program worded it."),
 };
 const struct codec coded_value_codec = CODEC(struct coded_value, "coded_value", value_fields);
 
 static const struct codec_field coded_fields[] = {
-    CODEC_OPTIONAL(struct coded, 1, code, CODEC_TEXT, CODED_CODE_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct coded, 2, values, CODEC_LIST, CODED_VALUES_MAX,
-                          &coded_value_codec),
-    CODEC_OPTIONAL(struct coded, 3, text, CODEC_TEXT, CODED_TEXT_SIZE_MAX),
+    CODEC_EXPLAINED(
+        struct coded, 1, code, CODEC_TEXT, CODED_CODE_SIZE_MAX, true, NULL,
+        "The stable name of the failure, problem or note. Empty if there is only a text."),
+    CODEC_EXPLAINED(struct coded, 2, values, CODEC_LIST, CODED_VALUES_MAX, true, &coded_value_codec,
+                    "What fills the gaps in the code's sentence."),
+    CODEC_EXPLAINED(struct coded, 3, text, CODEC_TEXT, CODED_TEXT_SIZE_MAX, true, NULL,
+                    "The English, with times in UTC. How to fix it follows a newline."),
 };
 const struct codec coded_codec = CODEC(struct coded, "coded", coded_fields);
 

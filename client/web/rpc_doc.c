@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -109,6 +110,7 @@ static void print_message(const struct codec *codec)
         (void)printf("| `%s` | ", field->name);
         print_type(field);
         (void)printf(" | ");
+        assert(field->meaning != NULL); /* Also of a table that is written by hand. */
         print_meaning(field->meaning);
         print_values(field);
         (void)printf(" |\n");

@@ -53,6 +53,9 @@ static const char *judge_ready(const struct view *view)
     if (!view->cluster.quorum) {
         return "no-quorum";
     }
+    if (slice_is(view->cluster.not_storing, NOT_STORING_UPGRADE)) {
+        return "upgrade";
+    }
     return slice_equal(view->cluster.not_storing, slice_of(NOT_STORING_DISK)) ? "cannot-write"
                                                                               : ready_word;
 }

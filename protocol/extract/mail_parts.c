@@ -14,7 +14,7 @@
 #include "base/array.h"
 #include "base/hex.h"
 #include "base/text.h"
-#include "base/typed_text.h"
+#include "base/utf8.h"
 
 enum encoding { ENCODING_NONE, ENCODING_QUOTED, ENCODING_BASE64 };
 
@@ -314,7 +314,13 @@ struct slice mail_parts_decode(struct arena *arena, struct slice text)
         }
         at += line.size;
     }
-    typed_text_blank((char *)out, size);
+    for (size_t at = 0; at < size;) {
+        const size_t used = utf8_character_size((struct slice){out + at, size - at});
+        if (used == 0) {
+            out[at] = (uint8_t)MAIL_PARTS_UNREAD[0];
+        }
+        at += used;
+    }
     blank_noise((char *)out, size);
     return (struct slice){out, size};
 }

@@ -11,9 +11,12 @@
 
 #include "base/arena.h"
 
+/* The control character SUB. */
+#define MAIL_PARTS_UNREAD "\x1A"
+
 /* A copy of the text in which quoted-printable parts, and text parts in base64, are decoded. Bytes that are not
- * UTF-8 become spaces. So does what says nothing of the sender or the links: the headers of relays, but for the hop by
- * which the mail arrived, and HTML's styles and names of standards. */
+ * UTF-8 become MAIL_PARTS_UNREAD. What says nothing of the sender or the links becomes spaces: the headers of relays,
+ * but for the hop by which the mail arrived, and HTML's styles and names of standards. */
 struct slice mail_parts_decode(struct arena *arena, struct slice text);
 
 #endif

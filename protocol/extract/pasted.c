@@ -11,6 +11,7 @@
  */
 #include <ctype.h>
 
+#include "base/array.h"
 #include "catalogue/requests.h"
 #include "finding.h"
 #include "mail_parts.h"
@@ -21,9 +22,10 @@
 #include "protocol/pivot.h"
 #include "text_span.h"
 
-#define WORD_SIZE_MAX 6144 /* Bytes: a URL of 2,048 in a wrapper. */
+#define WORD_SIZE_MAX 6144    /* Bytes: a URL of 2,048 in a wrapper. */
+#define REFERENCE_SIZE_MAX 12 /* Bytes of a reference to a letter, such as "&eacute;". */
 #define VALUES_SIZE_MAX (2 * PIVOT_TEXT_SIZE_MAX)
-#define WORD_ENDS TEXT_BLANKS "\"<>`|\\"
+#define WORD_ENDS TEXT_BLANKS MAIL_PARTS_UNREAD "\"<>`|\\"
 
 /* A part of the plain text. */
 struct word {
@@ -80,6 +82,40 @@ static void add(struct finder *finder, struct slice value, struct slice part, co
         one.type, one.value, one.internal, slice_cut(stood, RECORD_KEY_SIZE_MAX), slice_of(doubt)};
 }
 
+/* The text begins with a character that may be a letter, and that is not decoded: a byte of another
+ * encoding, an escape of RTF, or a reference of HTML. */
+static bool begins_unread(struct slice text)
+{
+    static const char *const separators[] = {"amp", "apos", "gt", "lt", "nbsp", "quot"};
+    if (!slice_skip(&text, "&")) {
+        return slice_begins(text, MAIL_PARTS_UNREAD) || slice_begins(text, "\\'");
+    }
+    const struct slice name =
+        slice_before_any(slice_cut(text, REFERENCE_SIZE_MAX), ";=&" WORD_ENDS);
+    return slice_begins(slice_after(text, name.size), ";") &&
+           !texts_have(separators, COUNT(separators), name);
+}
+
+/* In "b&uuml;cher.example", the name "cher.example" is a fragment. `stood` is a part of `source`. */
+static bool is_fragment(struct slice source, struct slice stood)
+{
+    const char *bytes = source.data;
+    const size_t from = (size_t)((const char *)stood.data - bytes);
+    size_t start = from > 0 ? from - 1 : 0;
+    if (from > 0 && bytes[start] == ';') {
+        while (start > 0 && bytes[start] != '&' && from - start < REFERENCE_SIZE_MAX) {
+            start--;
+        }
+    } else if (from > 1 && bytes[start] == '\'') {
+        start--;
+    }
+    const struct slice before = {bytes + start, from - start};
+    const bool is_joined =
+        before.size <= 2 || slice_before_any(before, ";").size + 1 == before.size;
+    return (is_joined && begins_unread(before)) ||
+           begins_unread(slice_after(source, from + stood.size));
+}
+
 static bool take(struct finder *finder, struct slice part)
 {
     struct finding found = finding_of(part);
@@ -96,6 +132,9 @@ static bool take(struct finder *finder, struct slice part)
     if ((is_address || slice_before_any(stood, "[({").size < stood.size) &&
         plain_text_dense_end(found.value) == 0) {
         found.doubt = NULL;
+    }
+    if (!is_address && found.kind == FINDING_DOMAIN && is_fragment(finder->plain.source, stood)) {
+        found.doubt = PIVOT_DOUBT_FRAGMENT;
     }
     add(finder, found.value, place, found.doubt);
     add(finder, found.shorter, found.shorter, found.doubt);

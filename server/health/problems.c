@@ -16,6 +16,7 @@
 #include "cluster/leave.h"
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
+#include "node/level_gate.h"
 #include "problem_list.h"
 #include "problems_intake.h"
 #include "protocol/rpc_frame.h"
@@ -471,7 +472,11 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_widenings(daemon, &list);
     out->problems = (union list_of_rpc_problem){.items = list.items, .count = list.count};
     part_events(out);
-    out->not_storing =
-        slice_of(leave_is_out(daemon) ? NOT_STORING_LEFT
-                                      : problems_not_storing(out, appliances, clock_now_ms()));
+    if (leave_is_out(daemon)) {
+        out->not_storing = slice_of(NOT_STORING_LEFT);
+    } else if (out->quorum && level_gate_is_closed(daemon)) {
+        out->not_storing = slice_of(NOT_STORING_UPGRADE);
+    } else {
+        out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
+    }
 }

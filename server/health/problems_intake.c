@@ -262,13 +262,13 @@ const char *problems_not_storing(const struct rpc_cluster_status *view,
                                  union list_of_rpc_appliance appliances, uint64_t now_ms)
 {
     if (disks_refuse(view) || has_failure(view, "writers", slice_of(""))) {
-        return "disk";
+        return NOT_STORING_DISK;
     }
     if (has_failure(view, "quorum", slice_of(""))) {
-        return "quorum";
+        return NOT_STORING_QUORUM;
     }
     if (has_failure(view, "outbox", slice_of(""))) {
-        return "outbox";
+        return NOT_STORING_OUTBOX;
     }
-    return all_are_silent(appliances, now_ms) ? "silence" : "";
+    return all_are_silent(appliances, now_ms) ? NOT_STORING_SILENCE : "";
 }

@@ -22,6 +22,7 @@ static const bool passes[RPC_METHOD_COUNT] = {
     [RPC_SNAPSHOT_KNOWN] = true,       [RPC_SNAPSHOT_READ] = true,
     [RPC_SNAPSHOT_SAVED] = true,       [RPC_SNAPSHOT_COPIED] = true,
     [RPC_CLUSTER_RECOVERY_KEY] = true, [RPC_CLUSTER_RECOVERY_KEY_SAVED] = true,
+    [RPC_SESSION_SHOW] = true, /* A token that reads the metrics is checked by it. */
 };
 
 bool level_gate_is_closed(const struct daemon *daemon)

@@ -5,8 +5,8 @@
  * Below that level a node applies entries, votes, keeps its membership and announces itself, and
  * the leader raises the level as soon as every member has announced it. Only the workers and chores
  * that say so run (musterd/workers.c, chore.h). A call fails with an error that passes, so feeds
- * wait and lose nothing. The exceptions are the status, backups, and the ways to get rid of a member
- * that will never announce the level.
+ * wait and lose nothing. The exceptions are the status and metrics, backups, and the ways to get
+ * rid of a member that will never announce the level.
  *
  * For example, a, b and c ran release 0.6.0, and only a and b have started with this one. They elect
  * a leader, and a search fails with "the upgrade waits for c". The level rises about a second after

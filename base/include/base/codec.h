@@ -161,6 +161,14 @@ struct codec {
         .offset = CODEC_OFFSET(type, member, kind_), .limit = (limit_), .name = #member            \
     }
 
+/* A field that the reference of the RPC shows. */
+#define CODEC_EXPLAINED(type, tag_, member, kind_, limit_, optional_, of_, meaning_)               \
+    {                                                                                              \
+        .tag = (tag_), .kind = (kind_), .optional = (optional_),                                   \
+        .offset = CODEC_OFFSET(type, member, kind_), .limit = (limit_), .of = (of_),               \
+        .name = #member, .meaning = (meaning_)                                                     \
+    }
+
 #define CODEC(type, name_, fields_)                                                                \
     {                                                                                              \
         .name = (name_), .size = sizeof(type), .fields = (fields_),                                \

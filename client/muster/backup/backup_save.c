@@ -85,6 +85,10 @@ static struct status fetch(struct backup_save *save, int fd)
     if (failed(status)) {
         return status;
     }
+    if (!begun.pieces) {
+        return fail(STATUS_REFUSED, "this node makes backups in a format that this tool cannot "
+                                    "fetch\nUse the muster of the node's own release.");
+    }
     save->has_quorum = begun.quorum;
     if (!begun.quorum) {
         (void)fprintf(stderr, "muster: warning: this node has no quorum that can write: the backup "

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "protocol/appliances.h"
 #include "protocol/methods.h"
@@ -142,7 +143,9 @@ void stranded_warn(struct cli *cli, struct slice leaving)
                       "backup with `muster backup save`, or let another node join.\n",
                       output_safe(&cli->arena, node.name));
     }
-    if (is_last_at_level(&status, node.name)) {
+    /* No hold keeps the level for which an upgrade waits. */
+    if (!slice_is(status.not_storing, NOT_STORING_UPGRADE) &&
+        is_last_at_level(&status, node.name)) {
         (void)fprintf(stderr,
                       "muster: warning: %s is the last member that keeps the cluster at level "
                       "%llu. Without it the level rises, and no node can go back to the older "

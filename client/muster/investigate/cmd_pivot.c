@@ -142,6 +142,14 @@ static int run_pivot_find(struct cli *cli)
         exit_code = output_list(cli, &rpc_found_codec, &found.found.any, COLUMNS(columns),
                                 "No IP address, domain, URL or SHA-256 was found.");
     }
+    for (size_t i = 0; i < found.found.count; i++) {
+        if (slice_is(found.found.items[i].doubt, PIVOT_DOUBT_FRAGMENT)) {
+            (void)fprintf(stderr,
+                          "note: %s may be only a part of a name, because an encoded character "
+                          "stands beside it\n",
+                          output_safe(&cli->arena, found.found.items[i].value));
+        }
+    }
     if (found.more) {
         cli_notes_more(cli, "The text has more observables than these: split it into parts.");
     }

@@ -15,6 +15,7 @@ from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.ledger import check_replicas
 from testenv.log_lines import DELIVERED, START_S, lines, stamped
+from testenv.page import Browser, start_web
 from testenv.releases import release_build
 from testenv.rpc import BUSY, RpcError
 from testenv.wait import check, check_equal, contains, wait_for
@@ -86,6 +87,9 @@ def test_the_level_rises_when_the_last_member_returns(world: World, held: Cluste
     a, _, c = held.nodes
     stop_and_start_without_c(held)
     contains(a.muster("status"), "the upgrade waits for c")
+    page = Browser(f"127.0.0.1:{world.free_port()}")
+    start_web(world, a, "--listen", page.address)
+    wait_for("/readyz fails", lambda: page.ask("GET", "/readyz")[::2] == (503, "upgrade\n"), 30, (OSError,))
     a.muster("cluster", "recovery-key", os.path.join(world.directory, "at_the_gate.key"))
     a.muster("backup", "save", os.path.join(world.directory, "at_the_gate.snapshot"))
     log = pathlib.Path(world.directory, "mail.log")
@@ -101,7 +105,8 @@ def test_the_level_rises_when_the_last_member_returns(world: World, held: Cluste
 @pytest.mark.previous_release
 def test_a_dead_member_is_removed(held: Cluster) -> None:
     stop_and_start_without_c(held)
-    held.nodes[0].muster("cluster", "remove", "c", "--yes")
+    said = held.nodes[0].muster("cluster", "remove", "c", "--yes")
+    check("hold_level" not in said, f"no hold can keep a level below the gate: {said}")
     check_equal("the messages", mids(held.nodes[1]), [1])
 
 

@@ -74,6 +74,10 @@ static void test_ready(void **state)
     ready.until_ms = 0;
     CHECK(!web_metrics_ready(NULL, &ready, &word));
     CHECK_SLICE(slice_of(word), slice_of("cannot-write"));
+    not_storing = "upgrade";
+    ready.until_ms = 0;
+    CHECK(!web_metrics_ready(NULL, &ready, &word));
+    CHECK_SLICE(slice_of(word), slice_of("upgrade"));
     not_storing = "silence";
     ready.until_ms = 0;
     CHECK(web_metrics_ready(NULL, &ready, &word));

@@ -87,7 +87,7 @@ static const struct row {
      LINK("a", "1,2") LINK("b", "3;4")},
     {"Content-Transfer-Encoding: Quoted-Printable\r\nContent-Type: text/html\r\n\r\n"
      "<a href=3D\"http://evil.exa=\r\nmple/?id=3D41\">=E9other=2Eexample=00=4",
-     "url http://evil.example/?id=41;domain evil.example;domain other.example;"},
+     "url http://evil.example/?id=41;domain evil.example;domain other.example?;"},
     {"Content-Transfer-Encoding: quoted-printable\nX: http://evil.example/?a=41\n\ntext\n"
      "--next\nContent-Type: text/plain\n\nhttp://evil.example/?b=41",
      "url http://evil.example/?a=41;domain evil.example;url http://evil.example/?b=41;"},
@@ -134,6 +134,13 @@ static const struct row {
      "domain taro.yamada?;domain a.zip;domain b.zip;domain c.zip;url http://c.zip/;"},
     {"[https://a.example/x](https://b.example/y)", LINK("a", "x") LINK("b", "y")},
     {"go(https://a.example/(x))on [https://b.example/y]Pay", LINK("a", "(x)") LINK("b", "y")},
+    {"b&uuml;cher.example b&#252;ro.example", "domain cher.example?;domain ro.example?;"},
+    {"www.bl&aring;.no", "domain www.bl?;"},
+    {"b\\'fccher.example", "domain fccher.example?;"},
+    {"Content-Transfer-Encoding: quoted-printable\n\nhttp://b=FCcher.example/x a.example",
+     "domain cher.example?;domain a.example;"},
+    {"&lt;a.example&gt;&nbsp;b.example;c.example&d=1;",
+     "domain a.example;domain b.example;domain c.example;"},
     {"://", ""},
     {"http://", ""},
     {"[.][.][.]", ""},

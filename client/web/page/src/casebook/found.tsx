@@ -18,7 +18,12 @@ import { useOwnDomains } from './own_domains';
 
 const TYPED_MS = 300;
 
-const doubts: Record<string, 'may_be_file' | 'may_have_words'> = { file: 'may_be_file', words: 'may_have_words' };
+const doubts = {
+  file: 'may_be_file',
+  ending: 'may_be_no_domain',
+  words: 'may_have_words',
+  fragment: 'may_be_fragment',
+} as const;
 
 export function FoundInText({ text, to, onDone }: { text: string; to: Case | null; onDone: () => void }) {
   const [byNode, setByNode] = useState<Found[]>();
@@ -52,7 +57,7 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
     if (one.internal || own.find(one)) {
       return t(one.internal ? 'found_internal' : 'own_domain');
     }
-    return known.has(one.value) ? one.doubt && t(doubts[one.doubt] ?? 'may_be_no_domain') : t('found_by_cloud');
+    return known.has(one.value) ? one.doubt && t(doubts[one.doubt]) : t('found_by_cloud');
   };
   const ticked = (one: Found) => chosen[one.value] ?? !(own.waiting || doubtOf(one));
   const wanted = (found ?? []).filter(one => !isIn(to, one) && ticked(one));

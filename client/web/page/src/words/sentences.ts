@@ -2165,6 +2165,7 @@ export const sentences = {
   done_already: ['Already done: “{action}”, {time}, by {by}', '実行済み:「{action}」{time}、{by}'],
   may_be_file: ['may be a file name', 'ファイル名の可能性'],
   may_be_no_domain: ['may not be a domain', 'ドメインではない可能性'],
+  may_be_fragment: ['may be only a part of a name', '名前の一部だけの可能性'],
   may_have_words: ['may include words around it', '前後の語句を含む可能性'],
   own_domain: ['your own domain', '自組織のドメイン'],
   own_domains: ['Your own domains', '自組織のドメイン'],
@@ -2428,6 +2429,7 @@ export const sentences = {
   ],
   not_storing: ['New mail is not being stored.', '新しいメールが保存されていません。'],
   not_storing_quorum: ['The cluster has no quorum.', 'クラスタの定足数が不足しています。'],
+  not_storing_upgrade: ['The upgrade waits for a member.', 'アップグレードがメンバーを待っています。'],
   not_storing_outbox: [
     'The export queue is at its limit, or the store is full and nothing in it can be deleted.',
     'エクスポートキューが上限に達しているか、ストアが満杯で削除できるレコードがありません。',
