@@ -96,7 +96,7 @@ static char *replace_named(const char *html)
         const bool is_known = (size_t)(end - meaning) != name.size || *meaning != '&';
         g_string_append_len(out, html,
                             (const char *)name.data - html + (is_known ? 0 : end - meaning));
-        for (; is_known && meaning < end; meaning = g_utf8_next_char(meaning)) {
+        for (; is_known && meaning < end; meaning = g_utf8_offset_to_pointer(meaning, 1)) {
             const gunichar code = g_utf8_get_char(meaning);
             char number[sizeof "&#1114111;"];
             (void)snprintf(number, sizeof number, "&#%u;", code == NO_BREAK_SPACE ? ' ' : code);

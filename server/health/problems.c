@@ -416,6 +416,18 @@ static void part_events(struct rpc_cluster_status *view)
     }
 }
 
+static const char *why_not_storing(struct daemon *daemon, const struct rpc_cluster_status *view,
+                                   union list_of_rpc_appliance appliances)
+{
+    if (leave_is_out(daemon)) {
+        return NOT_STORING_LEFT;
+    }
+    if (view->quorum && level_gate_is_closed(daemon)) {
+        return NOT_STORING_UPGRADE;
+    }
+    return problems_not_storing(view, appliances, clock_now_ms());
+}
+
 void problems_list(struct daemon *daemon, struct arena *arena, const struct consensus_status *raft,
                    struct rpc_cluster_status *out)
 {
@@ -472,11 +484,5 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_widenings(daemon, &list);
     out->problems = (union list_of_rpc_problem){.items = list.items, .count = list.count};
     part_events(out);
-    if (leave_is_out(daemon)) {
-        out->not_storing = slice_of(NOT_STORING_LEFT);
-    } else if (out->quorum && level_gate_is_closed(daemon)) {
-        out->not_storing = slice_of(NOT_STORING_UPGRADE);
-    } else {
-        out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
-    }
+    out->not_storing = slice_of(why_not_storing(daemon, out, appliances));
 }

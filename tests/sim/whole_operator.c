@@ -451,13 +451,25 @@ static bool provide_client(struct outlook *outlook)
     return !main->selected;
 }
 
+/* `drawn` is from 1 to 100. */
+static void act_on_cloud(struct outlook *outlook, unsigned drawn)
+{
+    bool registered = outlook->registration.state == REGISTRATION_REGISTERED && !is_held(outlook);
+    if (drawn <= (registered ? 25U : 60U)) {
+        act_registration(outlook);
+    } else if (outlook->credentials.count == 0 || drawn <= 75) {
+        act_credentials(outlook);
+    } else {
+        act_export(outlook);
+    }
+}
+
 static void act_randomly(struct outlook *outlook)
 {
     if (whole_chance(outlook->world, 80) && provide_client(outlook)) {
         return;
     }
     unsigned drawn = whole_draw(outlook->world, 1, 100);
-    bool registered = outlook->registration.state == REGISTRATION_REGISTERED && !is_held(outlook);
     if (outlook->world->options.roles && whole_chance(outlook->world, 4)) {
         set_voters(outlook);
     } else if (outlook->world->options.threats && whole_chance(outlook->world, 20)) {
@@ -468,12 +480,8 @@ static void act_randomly(struct outlook *outlook)
         renew_certificate(outlook);
     } else if (whole_chance(outlook->world, outlook->export.enabled ? 2 : 30)) {
         switch_export(outlook);
-    } else if (drawn <= (registered ? 25U : 60U)) {
-        act_registration(outlook);
-    } else if (outlook->credentials.count == 0 || drawn <= 75) {
-        act_credentials(outlook);
     } else {
-        act_export(outlook);
+        act_on_cloud(outlook, drawn);
     }
 }
 

@@ -61,7 +61,7 @@ add_cloud_test(casebook_cloud casebook_cloud_test ci - COST 110)
 add_cloud_test(cloud_adapter_test cloud_adapter_test run - COST 80)
 add_cloud_test(cloud_pivot_test cloud_pivot_test run ci COST 20)
 add_cloud_test(cloud_torture cloud_torture_test - ci COST 40)
-add_cloud_test(connector_rows_test connector_rows_test run - COST 50)
+add_cloud_test(connector_rows_test connector_rows_test run ci COST 90)
 add_cloud_test(registration_rows_test registration_rows_test - ci COST 130)
 target_compile_definitions(connector_rows_test PRIVATE PYTHON_PATH="${Python3_EXECUTABLE}"
     CONNECTOR_PATH="${PROJECT_SOURCE_DIR}/tests/standins/connectorsim/connectorsim.py")

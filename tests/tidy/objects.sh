@@ -28,6 +28,7 @@ awk '
         count = split($0, part, "/")
         room[part[1] "/" part[count]] = part[1] "/" (count == 2 ? "." : part[2])
     }
+    input == 3 && /:(store|protocol)_schema\.c\.o:/ { next } # Generated tables, which every room may use.
     input == 3 && match($0, /lib[a-z]+\.a:[^:]+\.c\.o:/) { # "libstore.a:audit.c.o:0000 T store_audit"
         split(substr($0, RSTART + 3, RLENGTH - 3), part, /\.a:|\.o:/)
         at = room[part[1] "/" part[2]]

@@ -360,6 +360,7 @@ static void test_restarts(void **state)
 
 /* ---- A leader that is killed at each step ---- */
 
+#ifdef FAULTS
 static void prepare_registration(struct world *world)
 {
     if (world_registered(world)) {
@@ -380,6 +381,7 @@ static void test_killed_while_registering(void **state)
 {
     world_kill_registrar(*state, prepare_registration, world_registered, check_registered_once);
 }
+#endif
 
 int main(void)
 {
@@ -391,7 +393,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_earlier_context, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_deregistration_fails, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_restarts, set_up, tear_down),
+#ifdef FAULTS
         cmocka_unit_test_setup_teardown(test_killed_while_registering, set_up, tear_down),
+#endif
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -365,11 +365,15 @@ def test_reports_follow_the_local_clock(c: Checker) -> None:
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
 
-def test_notes_of_older_and_newer_nodes(c: Checker) -> None:
-    """A node of 0.4.0 sends only flags, and a later one may send a code that this tool does not know."""
+def test_notes_of_parts_and_of_newer_nodes(c: Checker) -> None:
+    """The notes of a report's parts are merged, and a later node may send a code that this tool does not know."""
     def part(asked: dict) -> dict:
         missing = {"since_ms": asked["from_ms"], "until_ms": asked["until_ms"], "reason": "down"}
-        return {**a_message_a_minute(asked), "freshness": {**FRESH, "missing": missing, "reindexing": True}}
+        period = [{"name": "since", "at_ms": asked["from_ms"]}, {"name": "until", "at_ms": asked["until_ms"]}]
+        notes = [{"code": "records_reindexing", "text": "reindexing", "incomplete": False},
+                 {"code": "archive_missing", "values": period, "text": "missing", "incomplete": True}]
+        return {**a_message_a_minute(asked),
+                "freshness": {**FRESH, "missing": missing, "reindexing": True, "notes": notes}}
 
     text = c.run("two parts", ["report", "flow", "--since", "2026-10-01 12:00", "--until", "2026-10-08", "-o", "json"],
                  code=4, answers={"report.flow": part}, environment={"TZ": "UTC"},

@@ -79,12 +79,37 @@ static bool is_due(struct fixture *fixture, uint64_t id)
     return !failed(status) && due == id;
 }
 
+static void check_filters(struct fixture *fixture, uint64_t id, uint64_t second)
+{
+    union list_of_case_brief cases;
+    bool more;
+    static const struct {
+        const char *text;
+        uint64_t first;
+        size_t count;
+    } rows[] = {{"", 2, 2},  {"SECOND", 2, 1}, {"a", 2, 1},
+                {"c", 2, 2}, {"first", 1, 1},  {"no", 0, 0}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].text);
+        const struct case_filter filter = {.text = slice_of(rows[i].text), .count_max = 9};
+        CHECK_OK(store_cases(fixture->store, &fixture->arena, &filter, &cases, &more));
+        CHECK_U64(cases.count, rows[i].count);
+        CHECK(cases.count == 0 || cases.items[0].id == rows[i].first);
+    }
+    check_row("a page");
+    struct case_filter page = {.text = slice_of(""), .count_max = 1};
+    CHECK_OK(store_cases(fixture->store, &fixture->arena, &page, &cases, &more));
+    CHECK(cases.count == 1 && more);
+    page.after = second;
+    CHECK_OK(store_cases(fixture->store, &fixture->arena, &page, &cases, &more));
+    CHECK(cases.count == 1 && !more && cases.items[0].id == id);
+}
+
 static void test_people(void **state)
 {
     struct fixture fixture;
     struct codec_list list;
     uint64_t current;
-    bool more;
     (void)state;
     open_cases(&fixture);
     uint64_t id = open_case(&fixture, "First", "a b a");
@@ -119,27 +144,7 @@ static void test_people(void **state)
     CHECK_U64(((struct case_relative *)list.items)[0].id, second);
     CHECK_SLICE(((struct case_relative *)list.items)[0].value, slice_of("d"));
 
-    union list_of_case_brief cases;
-    static const struct {
-        const char *text;
-        uint64_t first;
-        size_t count;
-    } rows[] = {{"", 2, 2},  {"SECOND", 2, 1}, {"a", 2, 1},
-                {"c", 2, 2}, {"first", 1, 1},  {"no", 0, 0}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        check_row(rows[i].text);
-        const struct case_filter filter = {.text = slice_of(rows[i].text), .count_max = 9};
-        CHECK_OK(store_cases(fixture.store, &fixture.arena, &filter, &cases, &more));
-        CHECK_U64(cases.count, rows[i].count);
-        CHECK(cases.count == 0 || cases.items[0].id == rows[i].first);
-    }
-    check_row("a page");
-    struct case_filter page = {.text = slice_of(""), .count_max = 1};
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &cases, &more));
-    CHECK(cases.count == 1 && more);
-    page.after = second;
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &cases, &more));
-    CHECK(cases.count == 1 && !more && cases.items[0].id == id);
+    check_filters(&fixture, id, second);
     fixture_close(&fixture);
 }
 
