@@ -27,7 +27,8 @@ add_check(tidy.catalogue_can_fail ci -
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/catalogue_test.sh ${NODE} ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR})
 add_check(tidy.schema_can_fail ci -
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/schema_test.sh ${NODE} ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR})
-add_check(tidy.codec_can_fail ci - COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/codec_test.sh ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR})
+add_check(tidy.codec_can_fail ci -
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/codec_test.sh ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
 if(WEB_PAGE)
     add_check(tidy.page_can_fail ci -

@@ -1,12 +1,13 @@
 #!/bin/sh
-# A codec's row compiles only if its kind fits the member, and a record's list only as its own type: codec_test.sh CC ROOT.
+# A codec's row compiles only if its kind fits the member, and a record's list only as its own type:
+# codec_test.sh CC ROOT BUILD
 #
 # SPDX-License-Identifier: Apache-2.0
 set -eu
-cc=$1 root=$2
+cc=$1 root=$2 build=$3
 
 compile() {
-    "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" -x c - 2>&1 <<END
+    "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" -I"$build/protocol/generated" -x c - 2>&1 <<END
 #include "protocol/record.h"
 struct sample {
     uint64_t number;
@@ -45,7 +46,8 @@ compile_fact() {
         echo '#undef REQUEST_FACTS'
         echo "#define REQUEST_FACTS(ROW) ROW($1)"
         cat "$root/protocol/record/record_fact.c"
-    } | "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" -x c - 2>&1
+    } | "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" \
+        -I"$build/protocol/generated" -x c - 2>&1
 }
 row='1, user, TEXT(9), OPTIONAL, 2, ANY, ALWAYS, MISSING, KEEP, NAME(USER), "The user."'
 compile_fact "$row"
