@@ -192,6 +192,7 @@ function checkMessage(schema, message, isPublic) {
     const member = schema.messages.get(message.struct)?.fields.find(other => other.member === field.member);
     const { kind, of } = member ? shapeOf(schema, member, member.type) : {};
     need(schema, kind === shape.kind && of === shape.of, field, `${message.struct} has no such member`);
+    field.meaning ||= member?.meaning ?? '';
     need(schema, !shape.level || field.isOptional, field, 'a field that a feature level adds must be optional');
     need(schema, !isPublic || field.meaning || shape.meaning, field, `say what ${field.member} means`);
   }

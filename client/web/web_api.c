@@ -171,7 +171,7 @@ static void call(const struct web_api *api, const struct web_request *request,
         status = fail_as(STATUS_INVALID, CODED_WEB_PASSWORD_MISSING());
     }
     if (!failed(status)) {
-        status = json_params(&web_options_codec, request->body, &arena, &ask.options);
+        status = json_params(&rpc_web_options_codec, request->body, &arena, &ask.options);
     }
     if (!failed(status)) {
         ask.params = params;
@@ -542,7 +542,7 @@ static void route(struct web_api *api, const struct web_request *request, struct
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_READ_ONLY());
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {
         answer->status = HTTP_OK;
-        say_json(answer, web_openapi_make(&web_options_codec, &web_session_codec));
+        say_json(answer, web_openapi_make(&rpc_web_options_codec, &web_session_codec));
     } else if (strcmp(path, "/api/v1/events") == 0) {
         handle_events(api, request, answer);
     } else if (find_download(path, &file)) {

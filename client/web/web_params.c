@@ -10,13 +10,6 @@
 #include "catalogue/web.h"
 #include "client/json_params.h"
 
-static const struct codec_field options_fields[] = {
-    CODEC_OPTIONAL(struct rpc_options, 1, deadline_ms, CODEC_U64, RPC_DEADLINE_MAX_MS),
-    CODEC_OPTIONAL(struct rpc_options, 2, stale, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct rpc_options, 3, comment, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
-};
-const struct codec web_options_codec = CODEC(struct rpc_options, "options", options_fields);
-
 static struct status check_fields(const struct web_request *request, const struct codec *codec)
 {
     const bool is_posted = strcmp(request->verb, "POST") == 0;
@@ -28,7 +21,7 @@ static struct status check_fields(const struct web_request *request, const struc
     }
     void *params = arena_alloc(&arena, 1, codec->size);
     const struct status status =
-        json_request(codec, is_posted ? &web_options_codec : NULL,
+        json_request(codec, is_posted ? &rpc_web_options_codec : NULL,
                      is_posted ? request->body : request->params, &arena, params, &options);
     arena_wipe(&arena);
     arena_release(&arena);

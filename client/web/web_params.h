@@ -10,10 +10,8 @@
 #define WEB_PARAMS_H
 
 #include "protocol/protocol.h"
+#include "protocol/schema/web.h"
 #include "web_server.h"
-
-/* Of struct rpc_options: those that a request may set. The others are the gateway's. */
-extern const struct codec web_options_codec;
 
 /* Check the body of a POST, or else the argument `params`, against the codec. Returns STATUS_INVALID
  * or OK; with OK, `answer->ignored` may name unknown fields. The caller must still check the values. */
