@@ -25,6 +25,8 @@ static const char head[TOY_HEAD_SIZE] = "the head of the state";
 static struct {
     uint64_t body_size;
     bool has_backlog;
+    char backlog_folder[SCRATCH_PATH_SIZE];
+    char backlog_path[SCRATCH_PATH_SIZE + 8];
     unsigned failure_count;
 } image;
 
@@ -32,6 +34,20 @@ static struct status sender_open(void *context, struct buffer *held, void **send
 {
     (void)context;
     return toy_sender_open(head, image.body_size, held, sender);
+}
+
+/* This comes before the loop runs, because 50 MB can take longer than a peer waits. */
+static void write_backlog(void)
+{
+    scratch_make(image.backlog_folder);
+    (void)snprintf(image.backlog_path, sizeof image.backlog_path, "%s/backlog",
+                   image.backlog_folder);
+    FILE *file = fopen(image.backlog_path, "w");
+    CHECK(file != NULL && fwrite(head, sizeof head, 1, file) == 1);
+    for (uint64_t i = 0; image.has_backlog && i < image.body_size; i++) {
+        (void)putc_unlocked(toy_byte(i), file);
+    }
+    CHECK(fclose(file) == 0);
 }
 
 /* With toy_faults.fails, the file ends before its last byte. */
@@ -43,13 +59,8 @@ static int backlog_open(void *context, uint64_t node_id, uint64_t applied_index,
     if (!image.has_backlog) {
         return -1;
     }
-    FILE *file = tmpfile();
-    CHECK(file != NULL && fwrite(head, sizeof head, 1, file) == 1);
-    for (uint64_t i = 0; i < image.body_size; i++) {
-        (void)putc_unlocked(toy_byte(i), file);
-    }
-    const int fd = dup(fileno(file));
-    CHECK(fclose(file) == 0 && lseek(fd, 0, SEEK_SET) == 0);
+    const int fd = open(image.backlog_path, O_RDONLY | O_CLOEXEC);
+    CHECK(fd >= 0);
     *size = sizeof head + image.body_size + toy_faults.fails;
     return fd;
 }
@@ -95,6 +106,7 @@ static void scene_open(struct scene *scene, unsigned block_count)
     scene->pieces = toy_pieces;
     scene->pieces.sender_open = sender_open;
     scene->machine = (struct machine){.pieces = &scene->pieces};
+    write_backlog();
     scratch_make(scene->folder);
     (void)snprintf(scene->path, sizeof scene->path, "%s/image", scene->folder);
     world_open(&scene->world, 2);
@@ -109,6 +121,7 @@ static void scene_close(struct scene *scene)
 {
     world_close(&scene->world);
     scratch_remove(scene->folder);
+    scratch_remove(image.backlog_folder);
 }
 
 static void fetch(struct scene *scene, const char *path, struct fetched *out)
