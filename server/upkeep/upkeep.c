@@ -80,7 +80,8 @@ static struct status begin_convert(struct chore *chore, uint64_t now_ms)
     struct store *store = chore->daemon->store;
     struct export_view view;
     (void)now_ms;
-    if (!store_convert_due(store) || failed(store_export(store, &chore->arena, &view))) {
+    if (!store_convert_due(store) || daemon_is_new(chore->daemon) ||
+        failed(store_export(store, &chore->arena, &view))) {
         return OK;
     }
     uint64_t arrived = upkeep->converted_at == 0 ? 0 : view.last_sequence - upkeep->converted_at;

@@ -29,6 +29,8 @@ def check_deliveries(site: Site) -> None:
     search = {"search": {"key": "query", "value": f"sender:{SENDER}"}}
     (group,) = site.cluster.call("case.plan", search)["groups"]
     case = site.cluster.call("case.contain", {**search, "groups": [group["id"]], "has_left": True})["case"]["id"]
+    wait_for("the contained mail is a threat",
+             lambda: site.cluster.call("records.search", search["search"])["records"][0]["record"].get("judgements"))
     site.pass_hours(48)
     site.lead(site.cluster.followers()[0].name)
     Feed(site.nodes[0]).mail("ALIAS", [
@@ -39,9 +41,11 @@ def check_deliveries(site: Site) -> None:
         (row,) = node.call("records.search", {
             "key": "query", "value": "serial:ALIAS to:sales@corp.example result:delivered"})["records"]
         (result,) = row["results"]
+        # Repairing its virus does not disarm contained mail.
         check_equal(f"the copy at {node.name}",
-                    (row.get("case"), result["recipients"], result["aliases"], result["disarmed"]),
-                    (case, ["ida@corp.example"], ["sales@corp.example"], "virus"))
+                    (row.get("case"), result["recipients"], result["aliases"], result.get("disarmed")),
+                    (case, ["ida@corp.example"], ["sales@corp.example"], None))
+        check("antivirus repaired 'Worm'" in row["record"]["verdicts"], f"the copy inherits the verdict: {row}")
 
 
 def test_wrong_zone_is_undone(world: World) -> None:
