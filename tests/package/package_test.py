@@ -114,7 +114,7 @@ def form(machines: list[Machine], cloud: Cloud) -> None:
         machine.run("muster cluster join --yes --token-file -", first.run("muster cluster token create"))
     wait_for("three voters", lambda: first.status()["can_lose"] == 1)
     first.run(f"muster registration enable AMERICAS; muster registration register --appliance {first.name} --yes")
-    first.run("muster export enable --all --yes")
+    first.run("muster export enable --yes")  # The previous release then exports everything.
     cloud.add_client("client-1", "a password")
     first.run("muster credentials add main --client-id client-1 --password-file -", "a password")
 
