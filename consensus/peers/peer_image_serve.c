@@ -51,7 +51,7 @@ struct image_source {
     struct transfer_meter meter;
     /* The last `progress` that the worker has given. */
     struct machine_progress made;
-    /* Of `bytes`, and of the whole transfer. */
+    /* How much of `bytes` has been written, and how much of the whole transfer. */
     size_t written_size;
     uint64_t sent_size;
 

@@ -157,7 +157,7 @@ static _Noreturn void print_help(const char *words, bool is_overview)
     exit(0);
 }
 
-/* Of whatever version, such as "muster2.". */
+/* A token of any version counts, such as one that begins with "muster2.". */
 static bool is_join_token(const char *word)
 {
     size_t family_size = strlen("muster");
