@@ -103,7 +103,9 @@ add_room(protocol
         notes/answer_notes.c
         notes/audit_line.c
         notes/lookalike_words.c
+        notes/message_steps.c
         notes/result_words.c
+        notes/table_rows.c
     DOOR
         affected.h
         alert_messages.h
@@ -116,6 +118,7 @@ add_room(protocol
         cases.h
         csv.h
         csv_reader.h
+        table_rows.h
         ctim_casebook.h
         ctim_report.h
         ecs.h

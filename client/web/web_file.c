@@ -11,13 +11,14 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/units.h"
 #include "catalogue/web.h"
 #include "client/json_params.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
 #include "protocol/note_list.h"
-#include "protocol/record_email.h"
+#include "protocol/table_rows.h"
 #include "protocol/triage.h"
 #include "web_params.h"
 
@@ -47,44 +48,6 @@ static struct rpc_options options_of(const struct web_request *request)
 
 /* ---- Messages ---- */
 
-static const char head[] =
-    CSV_MARK "time,appliance,mid,from,to,recipients,subject,outcome,size,sender ip,message id,"
-             "user,verdicts,files,class,reason,header from,truncated,deliveries,delivered at\r\n";
-
-static bool print_list(struct buffer *out, const struct message_record *record,
-                       bool (*list)(struct buffer *out, const struct message_record *record),
-                       const char *end)
-{
-    struct buffer cell = {0};
-    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), end);
-    buffer_release(&cell);
-    return done;
-}
-
-static bool print_row(struct buffer *out, const struct rpc_record *row)
-{
-    const struct message_record *record = &row->record;
-    const bool is_web = record_form_of(record)->kind == RECORD_WEB;
-    const uint64_t delivered_ms = csv_delivered_ms(row->results);
-    char time[CLOCK_TEXT_SIZE];
-    return csv_text(out, slice_of(clock_format(message_arrival_ms(record), time)), ",") &&
-           csv_text(out, record->serial, ",") &&
-           buffer_try_print(out, "%llu,", (unsigned long long)record->mid) &&
-           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients, ",") &&
-           buffer_try_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
-           csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
-           buffer_try_print(out, "%llu,", (unsigned long long)record->size) &&
-           csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, ",") &&
-           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts, ",") &&
-           print_list(out, record, csv_files, ",") && csv_text(out, row->class, ",") &&
-           csv_text(out, is_web ? record->request.action : record->response, ",") &&
-           csv_text(out, is_web ? slice_of("") : record->from, ",") &&
-           buffer_try_print(out, "%s,", record->cut ? "yes" : "") &&
-           print_list(out, record, csv_deliveries, ",") &&
-           csv_text(out, slice_of(delivered_ms != 0 ? clock_format(delivered_ms, time) : ""),
-                    "\r\n");
-}
-
 /* The file is made while it is sent, a page at a time. */
 struct download {
     struct web_stream stream; /* First. */
@@ -93,6 +56,8 @@ struct download {
     /* Holds the params and the options. */
     struct arena arena;
     struct rpc_search search;
+    const struct codec *table;
+    struct csv_zone zone;
     bool has_more;
     union list_of_rpc_note notes;
     struct buffer text;
@@ -107,9 +72,9 @@ static struct status add_rows(struct download *download, struct connection_error
     struct arena arena = {0};
     struct rpc_records page = {0};
     struct status status = web_node_call(download->node, &request, &arena, &page, error);
-    const struct rpc_record *rows = page.records.items;
-    for (size_t i = 0; i < page.records.count && !failed(status); i++) {
-        status = print_row(&download->text, &rows[i]) ? OK : fail(STATUS_NO_MEMORY, "write a file");
+    if (!failed(status) &&
+        !table_csv_rows(&download->text, download->table, page.records, download->zone)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
     }
     download->search.before_sequence = page.next;
     download->search.before_time_ms = page.next_time_ms;
@@ -178,23 +143,30 @@ static struct status begin_download(struct download *download, const struct web_
     const struct slice params = arena_try_copy(&download->arena, request->params);
     size_t size = 0;
     download->options = options_of(request);
-    if (params.data == NULL || !buffer_try_append(&download->text, head, sizeof head - 1) ||
+    if (params.data == NULL ||
         failed(codec_keep(&rpc_options_codec, &download->options, &download->arena, &size))) {
         return fail(STATUS_NO_MEMORY, "write a file");
     }
     struct status status =
         json_params(&rpc_search_codec, params, &download->arena, &download->search);
+    if (failed(status)) {
+        return status;
+    }
     download->search.limit = PAGE_ROWS;
-    return failed(status) ? status : add_rows(download, error);
+    download->table = table_of_search(&download->search);
+    return csv_titles(&download->text, download->table) ? add_rows(download, error)
+                                                        : fail(STATUS_NO_MEMORY, "write a file");
 }
 
 /* The first page is read here, so that a search that is refused gets its own status. */
 static struct status open_download(struct web_node *node, const struct web_request *request,
-                                   struct web_stream **out, struct connection_error *error)
+                                   struct csv_zone zone, struct web_stream **out,
+                                   struct connection_error *error)
 {
     struct download *download = alloc_zeroed(1, sizeof *download);
     download->stream = (struct web_stream){.read = read_download, .close = close_download};
     download->node = node;
+    download->zone = zone;
     struct status status = begin_download(download, request, error);
     if (failed(status)) {
         close_download(&download->stream);
@@ -228,36 +200,10 @@ static struct status write_case(struct web_node *node, bool csv, const struct we
     return status;
 }
 
-static bool print_share(struct buffer *out, const struct rpc_top_value *value)
-{
-    if (value->total == 0) {
-        return buffer_try_print(out, ",,");
-    }
-    return buffer_try_print(out, ",%llu,", (unsigned long long)value->total) &&
-           csv_text(out, value->percent, "");
-}
-
-static bool print_top(struct buffer *out, const struct rpc_top_value *value,
-                      const struct rpc_top *top, bool has_bytes)
-{
-    char time[CLOCK_TEXT_SIZE];
-    return csv_text(out, value->value, ",") && csv_text(out, value->label, ",") &&
-           buffer_try_print(out, "%llu,%llu,%llu,", (unsigned long long)value->messages,
-                            (unsigned long long)value->threats,
-                            (unsigned long long)value->delivered) &&
-           csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), ",") &&
-           buffer_try_print(out, "%llu,%s", (unsigned long long)value->blocked,
-                            top->exact ? "exact" : "not proven") &&
-           (!top->searched || print_share(out, value)) &&
-           (!has_bytes || buffer_try_print(out, ",%llu", (unsigned long long)value->bytes)) &&
-           buffer_try_print(out, "\r\n");
-}
-
 static struct status write_report(struct web_node *node, const struct web_request *request,
-                                  struct buffer *out, struct connection_error *error)
+                                  struct csv_zone zone, struct buffer *out,
+                                  struct connection_error *error)
 {
-    static const char titles[] =
-        CSV_MARK "value,name,messages,threats,threats delivered,last seen,blocked,ranking";
     struct arena arena = {0};
     struct rpc_top_query query = {0};
     struct rpc_top top = {0};
@@ -267,15 +213,8 @@ static struct status write_report(struct web_node *node, const struct web_reques
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &top, error);
     }
-    const struct rpc_top_value *values = top.values.items;
-    const bool has_bytes = slice_equal(query.by, slice_of(TOP_ORDER_BYTES));
-    bool good = failed(status) ||
-                buffer_try_print(out, "%s%s%s\r\n", titles, top.searched ? ",total,percent" : "",
-                                 has_bytes ? ",bytes" : "");
-    for (size_t i = 0; i < top.values.count && good; i++) {
-        good = print_top(out, &values[i], &top, has_bytes);
-    }
-    good = good && (failed(status) || note_list_csv(top.freshness.notes, out));
+    const bool good = failed(status) || (table_csv_top(out, &query, &top, zone) &&
+                                         note_list_csv(top.freshness.notes, out));
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -404,9 +343,18 @@ struct status web_file_write(struct web_node *node, enum web_file file,
                              const struct web_request *request, struct web_answer *answer,
                              struct connection_error *error)
 {
+    /* The offset is read as part of a time, 36 hours after the start of 1970. */
+    char noon[CLOCK_TEXT_SIZE];
+    uint64_t noon_ms = 0;
+    (void)snprintf(noon, sizeof noon, "1970-01-02T12:00:00%s",
+                   request->zone != NULL ? request->zone : "Z");
+    if (!clock_parse(slice_of(noon), &noon_ms)) {
+        return fail_as(STATUS_INVALID, CODED_WEB_ZONE_INVALID());
+    }
+    const struct csv_zone zone = {.offset_s = ((int64_t)(36 * HOUR_MS) - (int64_t)noon_ms) / 1000};
     switch (file) {
-    case WEB_FILE_MESSAGES: return open_download(node, request, &answer->stream, error);
-    case WEB_FILE_REPORT: return write_report(node, request, &answer->body, error);
+    case WEB_FILE_MESSAGES: return open_download(node, request, zone, &answer->stream, error);
+    case WEB_FILE_REPORT: return write_report(node, request, zone, &answer->body, error);
     case WEB_FILE_AFFECTED: return write_affected(node, request, &answer->body, error);
     case WEB_FILE_TRIAGE: return write_triage(node, request, &answer->body, error);
     case WEB_FILE_CASE_CSV:

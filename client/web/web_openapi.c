@@ -248,6 +248,11 @@ static json_t *file_path(struct description *description, const struct web_file_
     put(description, get, "parameters",
         json_pack("[{s:s,s:s,s:o}]", "name", "params", "in", "query", "content",
                   content_of(message_reference(description, params, true))));
+    if (row->method == RPC_RECORDS_SEARCH || row->method == RPC_REPORT_TOP) {
+        (void)json_array_append_new(json_object_get(get, "parameters"),
+                                    json_pack("{s:s,s:s,s:{s:s}}", "name", "zone", "in", "query",
+                                              "schema", "type", "string"));
+    }
     json_t *path = json_pack("{s:o}", "get", get);
     if (row == &web_files[WEB_FILE_TRIAGE]) {
         json_t *post = file_operation(row, "post");

@@ -15,7 +15,8 @@ static struct status check_fields(const struct web_request *request, const struc
     const bool is_posted = strcmp(request->verb, "POST") == 0;
     struct arena arena = {0};
     struct rpc_options options;
-    if (request->argument_count > (!is_posted && request->params.data != NULL ? 1U : 0U)) {
+    const size_t known = (size_t)(request->params.data != NULL) + (request->zone != NULL);
+    if (request->argument_count > (is_posted ? 0 : known)) {
         return fail_as(STATUS_INVALID,
                        is_posted ? CODED_WEB_ARGUMENT_NOT_BODY() : CODED_WEB_ARGUMENT_NOT_PARAMS());
     }

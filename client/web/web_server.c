@@ -448,6 +448,7 @@ static bool ask_handler(struct web_server *server, struct MHD_Connection *connec
     web_host_source(info->client_addr, request.source);
     request.params =
         slice_of(MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "params"));
+    request.zone = MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "zone");
     request.authorization = slice_of(header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION));
     request.has_token = token_of(connection) != NULL;
     request.argument_count =

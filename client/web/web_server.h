@@ -57,6 +57,7 @@ struct web_request {
     const char *verb;
     const char *path;
     struct slice params; /* Of a download: the argument `params` of its address, JSON. */
+    const char *zone;    /* Of a download: the argument `zone`, such as "+01:00", or NULL. */
     struct slice body;
     struct slice authorization;      /* The value of that header. */
     char address[64];                /* The browser's, without its port. */

@@ -6,6 +6,7 @@
 #include "protocol/answer_words.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/array.h"
 #include "base/number.h"
@@ -19,6 +20,7 @@
 #include "protocol/record_judgement.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
+#include "protocol/record_route.h"
 #include "protocol/record_verdict.h"
 #include "protocol/remedy.h"
 
@@ -342,6 +344,67 @@ static void add_scan(struct rpc_record *row, struct arena *arena)
     row->scan = list;
 }
 
+/* ---- The result in one word ---- */
+
+struct slice result_outcome_of(const struct message_record *record, struct slice disposition)
+{
+    static const char *const web[][2] = {
+        {"delivered", "allowed"}, {"dropped", "blocked"}, {"rejected", "denied"}};
+    for (size_t i = 0; i < COUNT(web); i++) {
+        if (slice_is(disposition, web[i][0]) && record_form_of(record)->kind == RECORD_WEB) {
+            return slice_of(web[i][1]);
+        }
+    }
+    /* `split` is stored for every message that went on as others. */
+    if (!message_disposition_is(disposition, MESSAGE_SPLIT)) {
+        return disposition;
+    }
+    if (message_was_rewritten(record)) {
+        return slice_of("rewritten");
+    }
+    return message_count_relations(record, MESSAGE_HANDED_TO) > 0 ? slice_of("handed_on")
+                                                                  : disposition;
+}
+
+/* The word for a result that its disposition would misname, or NULL. */
+static const char *find_later_word(const struct record_result *result)
+{
+    static const char *const codes[] = {"result.maybe_held", "result.maybe_expired",
+                                        "result.handed_on", "result.deleted", "result.released"};
+    for (size_t i = 0; i < COUNT(codes); i++) {
+        if (slice_is(result->what.code, codes[i])) {
+            return codes[i] + strlen("result.");
+        }
+    }
+    return NULL;
+}
+
+struct slice result_outcome(const struct rpc_record *row)
+{
+    const struct record_result *chief = NULL;
+    size_t reached = 0;
+    size_t removed = 0;
+    for (size_t i = row->results.count; i-- > 0;) {
+        const struct record_result *result = &row->results.items[i];
+        if (message_disposition_is(result->disposition, MESSAGE_DELIVERED) &&
+            find_later_word(result) == NULL) {
+            reached++;
+            removed += slice_is(result->cause, "removed");
+        }
+        chief = slice_equal(result->disposition, row->record.disposition) ? result : chief;
+    }
+    if (reached > 0 && removed == reached) {
+        return slice_of("removed");
+    }
+    if (chief != NULL && reached == 0 && find_later_word(chief) != NULL) {
+        return slice_of(find_later_word(chief));
+    }
+    if (chief != NULL && reached > 0 && chief->disarmed.size > 0) {
+        return slice_of("disarmed");
+    }
+    return result_outcome_of(&row->record, message_shown_result(&row->record));
+}
+
 void result_words_add(struct rpc_record *row, struct arena *arena)
 {
     add_scan(row, arena);
@@ -359,4 +422,5 @@ void result_words_add(struct rpc_record *row, struct arena *arena)
             result->held_in = name_hold(&row->record, result->quarantine, arena);
         }
     }
+    row->outcome = result_outcome(row);
 }

@@ -5,13 +5,14 @@
  */
 #include "protocol/csv.h"
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
 #include "base/clock.h"
-#include "base/number.h"
 #include "base/text.h"
-#include "protocol/delivery.h"
+#include "base/units.h"
 
 /* Signs of full width count as the others in Japanese spreadsheets. */
 static bool is_formula(struct slice text)
@@ -41,24 +42,33 @@ static bool is_formula(struct slice text)
 bool csv_text(struct buffer *out, struct slice text, const char *end)
 {
     const char *bytes = text.data;
+    size_t copied = 0;
     bool may_begin_cell = true;
     bool done = buffer_try_append(out, "\"", 1);
     for (size_t i = 0; i < text.size && done; i++) {
         unsigned code;
-        const size_t control_size = slice_control_at(text, i, &code);
         char c = bytes[i];
-        if (control_size > 0 && c != '\t' && c != '\r' && c != '\n') {
-            c = '?';
-            i += control_size - 1;
-        } else if (may_begin_cell &&
-                   is_formula((struct slice){.data = &bytes[i], .size = text.size - i})) {
-            done = buffer_try_append(out, "'", 1);
+        const size_t control_size = c >= ' ' && c <= '~' ? 0 : slice_control_at(text, i, &code);
+        const bool is_control = control_size > 0 && c != '\t' && c != '\r' && c != '\n';
+        if (is_control || c == '"' ||
+            (may_begin_cell &&
+             is_formula((struct slice){.data = &bytes[i], .size = text.size - i}))) {
+            const char *mark = is_control ? "?" : c == '"' ? "\"" : "'";
+            done = buffer_try_append(out, &bytes[copied], i - copied) &&
+                   buffer_try_append(out, mark, 1);
+            copied = i;
         }
-        done = done && buffer_try_append(out, &c, 1) && (c != '"' || buffer_try_append(out, &c, 1));
+        if (is_control) {
+            c = '?';
+            copied += control_size;
+            i = copied - 1;
+        }
         may_begin_cell =
             c == ';' || c == '\t' || c == '\r' || c == '\n' || (c == '"' && may_begin_cell);
     }
-    return done && buffer_try_print(out, "\"%s", end);
+    done =
+        done && (copied == text.size || buffer_try_append(out, &bytes[copied], text.size - copied));
+    return done && buffer_try_append(out, "\"", 1) && buffer_try_append(out, end, strlen(end));
 }
 
 bool csv_recipients(struct buffer *out, const struct message_record *record)
@@ -81,61 +91,70 @@ bool csv_recipients(struct buffer *out, const struct message_record *record)
     return done;
 }
 
-bool csv_verdicts(struct buffer *out, const struct message_record *record)
+static int64_t offset_at(struct csv_zone zone, uint64_t at_ms)
 {
-    bool done = true;
-    for (size_t i = 0; i < record->verdicts.count && done; i++) {
-        done = buffer_try_print(out, "%s%.*s", i > 0 ? " | " : "",
-                                SLICE_ARG(record->verdicts.items[i]));
-    }
-    return done;
+    const time_t at_s = (time_t)(at_ms / SECOND_MS);
+    struct tm local;
+    return zone.is_local && localtime_r(&at_s, &local) != NULL ? local.tm_gmtoff : zone.offset_s;
 }
 
-bool csv_files(struct buffer *out, const struct message_record *record)
+const char *csv_zone_text(struct csv_zone zone, uint64_t at_ms, char out[CSV_ZONE_SIZE])
 {
-    const struct message_attachment *files = record->attachments.items;
-    bool done = true;
-    for (size_t i = 0; i < record->attachments.count && done; i++) {
-        const bool has_both = files[i].name.size > 0 && files[i].sha256.size > 0;
-        done =
-            buffer_try_print(out, "%s%.*s%s%.*s%s", i > 0 ? " | " : "", SLICE_ARG(files[i].name),
-                             has_both ? " (" : "", SLICE_ARG(files[i].sha256), has_both ? ")" : "");
-    }
-    return done;
+    const int minutes = (int)(offset_at(zone, at_ms) / 60);
+    (void)snprintf(out, CSV_ZONE_SIZE, "UTC%c%02d:%02d", minutes < 0 ? '-' : '+', abs(minutes) / 60,
+                   abs(minutes) % 60);
+    return out;
 }
 
-bool csv_deliveries(struct buffer *out, const struct message_record *record)
+static bool is_time(const struct codec_field *field)
 {
-    struct arena arena = {0};
-    const union delivery_list list = record_deliveries(record, clock_now_ms(), &arena);
-    const char *disarmed = record_disarmed(record) != NULL ? ", disarmed" : "";
-    const char *separator = "";
+    return slice_ends(slice_of(field->name), "_ms");
+}
+
+bool csv_titles(struct buffer *out, const struct codec *table)
+{
+    bool done = buffer_try_print(out, CSV_MARK);
+    for (size_t i = 0; i < table->field_count; i++) {
+        const char *name = table->fields[i].name;
+        const size_t size = strlen(name) - (is_time(&table->fields[i]) ? strlen("_ms") : 0);
+        for (size_t k = 0; k < size && done; k++) {
+            done = buffer_try_print(out, "%c", name[k] == '_' ? ' ' : name[k] - 'a' + 'A');
+        }
+        done = done && buffer_try_append(out, ",", 1);
+    }
+    return done && buffer_try_print(out, "TIME ZONE\r\n");
+}
+
+/* In the form that spreadsheets take for a time. An unknown time leaves the cell empty. */
+static bool add_time(struct buffer *out, uint64_t at_ms, int64_t offset_s)
+{
+    const time_t at_s = (time_t)(at_ms / SECOND_MS) + offset_s;
+    char text[CLOCK_TEXT_SIZE];
+    struct tm shown;
+    const bool is_known =
+        at_ms != 0 && at_ms <= RECORD_TIME_MAX_MS && gmtime_r(&at_s, &shown) != NULL;
+    const size_t size = is_known ? strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &shown) : 0;
+    text[size] = ',';
+    return buffer_try_append(out, text, size + 1);
+}
+
+bool csv_row(struct buffer *out, const struct codec *table, const void *row, struct csv_zone zone)
+{
+    char zone_text[CSV_ZONE_SIZE];
     bool done = true;
-    for (size_t i = 0; i < list.count && done; i++) {
-        const struct delivery *one = &list.items[i];
-        const struct slice state = one->state == DELIVERY_STOPPED
-                                       ? one->outcome.disposition
-                                       : slice_of(delivery_state_name(one->state));
-        if (one->outcome.recipient.size > 0) {
-            done = buffer_try_print(out, "%s%.*s: %.*s%s", separator,
-                                    SLICE_ARG(one->outcome.recipient), SLICE_ARG(state),
-                                    delivery_has_arrived(one) ? disarmed : "");
-            separator = " | ";
+    for (size_t i = 0; i < table->field_count && done; i++) {
+        const struct codec_field *field = &table->fields[i];
+        const void *cell = (const char *)row + field->offset;
+        if (field->kind == CODEC_TEXT) {
+            done = csv_text(out, *(const struct slice *)cell, ",");
+        } else if (field->kind == CODEC_BOOL) {
+            done = buffer_try_print(out, "%s,", *(const bool *)cell ? "yes" : "");
+        } else if (is_time(field)) {
+            zone = (struct csv_zone){.offset_s = offset_at(zone, *(const uint64_t *)cell)};
+            done = add_time(out, *(const uint64_t *)cell, zone.offset_s);
+        } else {
+            done = buffer_try_print(out, "%llu,", (unsigned long long)*(const uint64_t *)cell);
         }
     }
-    arena_release(&arena);
-    return done;
-}
-
-uint64_t csv_delivered_ms(union list_of_record_result results)
-{
-    uint64_t last_ms = 0;
-    for (size_t i = 0; i < results.count; i++) {
-        const struct record_result *result = &results.items[i];
-        if (slice_is(result->state, delivery_state_name(DELIVERY_DELIVERED)) ||
-            slice_is(result->state, delivery_state_name(DELIVERY_REMOVED))) {
-            last_ms = number_max(last_ms, result->at_ms);
-        }
-    }
-    return last_ms;
+    return done && buffer_try_print(out, "%s\r\n", csv_zone_text(zone, 0, zone_text));
 }

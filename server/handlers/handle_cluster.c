@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/fault.h"
+#include "base/text.h"
 #include "catalogue/calls.h"
 #include "catalogue/cluster.h"
 #include "catalogue/setup.h"
@@ -26,6 +27,18 @@
 #include "repair/resetter.h"
 #include "store/command.h"
 
+/* A node that was removed itself keeps its row, to say so. cluster.members lists the others. */
+static void drop_removed(union list_of_rpc_member *members)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < members->count; i++) {
+        const struct rpc_member member = members->items[i];
+        members->items[count] = member;
+        count += member.self || !slice_is(member.standing, NODE_STANDING_REMOVED);
+    }
+    members->count = count;
+}
+
 struct status handle_cluster_status(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
@@ -34,6 +47,7 @@ struct status handle_cluster_status(struct call *call, const struct rpc_empty *i
     if (failed(status)) {
         return status;
     }
+    drop_removed(&view.members);
     if (call->caller.role == RPC_ROLE_GATEWAY) {
         problems_withhold_words(&view, &call->arena);
     }

@@ -187,6 +187,9 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     result_words_add(row, &arena);
     row->details = list_details(&row->record, &arena);
     record_add_caption(&row->record, &arena);
+    if (page->tells_history) {
+        row->steps = message_steps(row, &arena);
+    }
     buffer_clear(&page->scratch);
     if (!failed(status)) {
         status = codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch);

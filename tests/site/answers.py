@@ -72,7 +72,7 @@ def csv_row(cells: dict[str, str]) -> Row:
     files = [re.fullmatch(r"(.*?)(?: ?\(?([0-9a-f]{64})\)?)?", file).groups()
              for file in cell("files").split(" | ") if file]
     row = {"second": parse_ms(cells["time"]) // 1000, "serial": cell("serial", "appliance"),
-           "size": int(cell("size") or 0), "result": cell("result", "outcome"), "user": cell("user"),
+           "size": int(cell("size") or 0), "result": cell("disposition", "result", "outcome"), "user": cell("user"),
            "ip": cell("address", "sender ip", "client"), "verdicts": cell("verdicts"),
            "file_names": sorted(name for name, _ in files), "sha256": sorted(digest for _, digest in files if digest)}
     if "url" in cells:

@@ -23,7 +23,7 @@ from testenv import dovecot
 from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
-from testenv.cluster import STEADY, Cluster, Node, World
+from testenv.cluster import PATIENTLY, STEADY, Cluster, Node, World
 from testenv.connector import Neighbour
 from testenv.graph import CLIENT, TENANT, TRIAL_MAILBOX, Graph
 from testenv.nights import flip
@@ -201,6 +201,11 @@ class Stage:
 
     def muster(self, arguments: list[str], secret: str = "") -> str:
         return self.node.muster(*arguments, secret=secret)
+
+    def muster_in_zone(self, arguments: list[str], zone: str) -> str:
+        return subprocess.run([self.world.program("muster"), "--socket", self.node.socket, *PATIENTLY, *arguments],
+                              env={**self.world.environment(), "TZ": zone}, capture_output=True, check=True,
+                              timeout=150).stdout.decode()
 
     def call(self, method: str, params: dict) -> dict:
         return self.node.call(method, params)

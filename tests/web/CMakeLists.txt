@@ -16,7 +16,7 @@ endfunction()
 add_executable(muster-decide mock/decide_main.c)
 target_link_libraries(muster-decide PRIVATE client room_flags)
 
-add_browser_test(main_flows run COST 300 SITE helpdesk cloud contain)
+add_browser_test(main_flows run COST 300 SITE helpdesk cloud contain one_story)
 add_browser_test(views all COST 700 SITE views)
 add_browser_test(searching all COST 750 SITE messages search_box composition overview reports waiting daily manual)
 add_browser_test(responding ci COST 900 SITE alerts mailbox m365 pivot held triage remedy casebook case_left)

@@ -6,6 +6,7 @@
 #include "cli_output.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <libsmartcols.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -195,6 +196,7 @@ static const char *number_text(uint64_t number, enum column_format format,
 {
     switch (format) {
     case COLUMN_TIME: return output_time(number, room);
+    case COLUMN_ZONE: return csv_zone_text((struct csv_zone){.is_local = true}, number, room);
     case COLUMN_SPAN: return output_span(number, room);
     case COLUMN_COUNT: return number == UINT64_MAX ? "?" : output_count(number, room);
     case COLUMN_TEXT:
@@ -294,36 +296,14 @@ int output_csv_rows(const struct codec *codec, const struct codec_list *list,
     return good ? 0 : 1;
 }
 
-/* "DELIVERED AT" becomes "delivered_at_ms", because json_view() knows a time by that ending, and takes it off. */
-static const char *member_name(struct arena *arena, const struct column *column)
+int output_text(const struct cli *cli, struct buffer *text, bool is_whole)
 {
-    char *name = arena_alloc(arena, JSON_VIEW_NAME_SIZE, 1);
-    (void)snprintf(name, JSON_VIEW_NAME_SIZE, "%s%s", terms_csv_title(column->title, column->field),
-                   column->format == COLUMN_TIME ? "_ms" : "");
-    for (char *at = name; *at != '\0'; at++) {
-        *at = byte_lower((char)(*at == ' ' ? '_' : *at));
+    struct status status = is_whole ? OK : fail(STATUS_NO_MEMORY, "print the table");
+    if (is_whole && text->size > 0 && fwrite(text->data, 1, text->size, stdout) != text->size) {
+        status = fail_errno(errno, "write to standard output");
     }
-    return name;
-}
-
-int output_json_row(const struct codec *codec, const void *message, const struct column *columns,
-                    size_t column_count)
-{
-    struct arena arena = {0};
-    struct buffer line = {0};
-    struct codec_field *fields = arena_alloc(&arena, column_count, sizeof *fields);
-    struct codec view = *codec;
-    for (size_t i = 0; i < column_count; i++) {
-        fields[i] = *field_of(codec, columns[i].field);
-        fields[i].name = member_name(&arena, &columns[i]);
-    }
-    view.fields = fields;
-    view.field_count = column_count;
-    const bool good =
-        !failed(json_view(&view, message, false, &line)) && printf("%.*s\n", SLICE_ARG(line)) >= 0;
-    buffer_release(&line);
-    arena_release(&arena);
-    return good ? 0 : 1;
+    buffer_release(text);
+    return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
 static int print_csv(const struct codec *codec, const struct codec_list *list,

@@ -12,6 +12,7 @@
 enum column_format {
     COLUMN_TEXT,   /* As it is; numbers as digits. */
     COLUMN_TIME,   /* Local time; "-" if there is none. */
+    COLUMN_ZONE,   /* The local zone at that time: "UTC+01:00". */
     COLUMN_SPAN,   /* "3 s", "never". */
     COLUMN_COUNT,  /* "1,234" */
     COLUMN_YES_NO, /* "yes" or empty. */
@@ -31,9 +32,8 @@ int output_list(const struct cli *cli, const struct codec *codec, const struct c
 /* Takes the column of a field out of `columns`, except with -o csv and -o wide. */
 void output_hide(const struct cli *cli, const char *field, struct column *columns, size_t *count);
 
-/* One row as a line of JSON, whose members are named as the columns of the CSV file are, in lower case. */
-int output_json_row(const struct codec *codec, const void *message, const struct column *columns,
-                    size_t column_count);
+/* Print `text` and release it. `is_whole` is false if memory ran out while it was written. */
+int output_text(const struct cli *cli, struct buffer *text, bool is_whole);
 
 /* More rows of a CSV file that output_list() began. */
 int output_csv_rows(const struct codec *codec, const struct codec_list *list,

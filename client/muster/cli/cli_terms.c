@@ -9,22 +9,13 @@
 
 #include "base/array.h"
 #include "base/text.h"
-#include "protocol/record_action.h"
-#include "protocol/record_outcome.h"
-#include "protocol/record_route.h"
 
 static const struct {
     const char *field;
     const char *value;
     const char *shown;
 } values[] = {
-    {"fate", "delivered", "exported"},
-    {"fate", "dead", "dead letter"},
-    {"fate", "not_selected", "not selected"},
     {"disposition", "partial", "partly delivered"},
-    {"web_disposition", "delivered", "allowed"},
-    {"web_disposition", "dropped", "blocked"},
-    {"web_disposition", "rejected", "denied"},
     {"actor", "no certificate", "joining node"},
     {"check", "part", "service"},
     {"heard", "never", "none since election"},
@@ -80,30 +71,6 @@ struct slice terms_on_screen(const char *field, struct slice value)
                     strcmp(field, "created_by") == 0 || strcmp(field, "confirmed_by") == 0 ||
                     strcmp(field, "done_by") == 0;
     return is_actor ? actor_name(value) : value;
-}
-
-struct slice terms_outcome(const struct cli *cli, const struct message_record *record,
-                           struct slice disposition)
-{
-    bool web = record_form_of(record)->kind == RECORD_WEB;
-    if (cli->csv) {
-        return disposition;
-    }
-    if (slice_equal(disposition, slice_of(message_disposition_name(MESSAGE_SPLIT))) &&
-        message_was_rewritten(record)) {
-        return slice_of("rewritten");
-    }
-    if (slice_is(disposition, message_disposition_name(MESSAGE_SPLIT)) &&
-        message_count_relations(record, MESSAGE_HANDED_TO) > 0) {
-        return slice_of("passed on");
-    }
-    return terms_on_screen(web ? "web_disposition" : "disposition", disposition);
-}
-
-struct slice terms_result(const struct cli *cli, const struct message_record *record)
-{
-    return terms_outcome(cli, record,
-                         cli->csv ? record->disposition : message_shown_result(record));
 }
 
 const char *terms_csv_title(const char *title, const char *field)

@@ -31,6 +31,7 @@
 struct follow {
     struct cli *cli;
     struct rpc_search search;
+    const struct codec *table; /* The columns of a CSV file. */
     const char *position_path; /* NULL: it is not kept. */
     uint64_t position;
     uint64_t limit; /* Records in an answer: fewer when they are large. */
@@ -100,10 +101,27 @@ static int save_position(const struct follow *follow)
     return 0;
 }
 
+static int print_flat(const struct follow *follow, struct rpc_record record)
+{
+    struct cli *cli = follow->cli;
+    const bool is_web = record_form_of(&record.record)->kind == RECORD_WEB;
+    struct buffer text = {0};
+    struct table_row row;
+    if (cli->csv) {
+        return record_print_csv(cli, follow->table, (union list_of_rpc_record){{&record, 1}},
+                                false);
+    }
+    const bool done =
+        table_row_fill(&record, &cli->arena, &row) &&
+        !failed(json_view(is_web ? &table_of_requests : &table_of_mail, &row, false, &text)) &&
+        buffer_try_append(&text, "\n", 1);
+    return output_text(cli, &text, done);
+}
+
 static int print_record(const struct follow *follow, const struct rpc_record *record)
 {
     if (cli_has(follow->cli, "--flat")) {
-        return record_print_flat(follow->cli, record);
+        return print_flat(follow, *record);
     }
     struct buffer text = {0};
     /* The same line for all kinds of records, but for the fields within `record`. */
@@ -244,6 +262,7 @@ static int run_records_follow(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     follow.search.last_revision = cli->argument_count > 0 || cli_has(cli, "--flat");
+    follow.table = table_of_search(&follow.search);
     /* The search lies in the arena, and outlasts the answers. */
     const struct arena kept = cli->arena;
     cli->arena = (struct arena){0};
@@ -251,7 +270,7 @@ static int run_records_follow(struct cli *cli)
                                                       : follow.position != 0;
     int exit_code = 0;
     if (cli_has(cli, "--flat") && !resumes) {
-        exit_code = record_print_flat(cli, NULL);
+        exit_code = record_print_csv(cli, follow.table, (union list_of_rpc_record){0}, cli->csv);
         exit_code = exit_code != 0 ? exit_code : print_window(&follow, NULL, 0);
     }
     if (exit_code == 0) {

@@ -12,12 +12,9 @@
 #include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
-#include "cli/cli_terms.h"
 #include "cli/cmd.h"
-#include "protocol/csv.h"
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
-#include "protocol/record_email.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/search_terms.h"
@@ -43,91 +40,28 @@ struct slice record_name(struct cli *cli, const struct message_record *record)
     return arena_copy(&cli->arena, slice_of(message_record_id(record, id)));
 }
 
-/* A row of the table: the message's own fields beside those of the cluster. */
-struct found {
-    uint64_t sequence;
-    uint64_t start_ms;
-    struct slice serial;
-    struct slice mid;
-    struct slice sender;
-    struct slice recipient;
-    struct slice subject;
-    struct slice disposition;
-    struct slice fate;
-    struct slice response;
-    struct slice sender_ip;
-    struct slice message_id;
-    uint64_t size;
-    struct slice user;
-    struct slice verdicts;
-    struct slice files;
-    struct slice class;
-    struct slice from;
-    bool cut;
-    struct slice deliveries;
-    uint64_t delivered_ms;
+/* The columns of table_rows.h that a screen has room for. Scripts may count on those of what is piped. */
+static const struct column piped_columns[] = {
+    {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "time_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},     {"MID", "mid", COLUMN_TEXT},
+    {"FROM", "from", COLUMN_TEXT},         {"TO", "to", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT},   {"OUTCOME", "result", COLUMN_TEXT},
+    {"EXPORT", "export", COLUMN_TEXT},
 };
 
-static const struct codec_field found_fields[] = {
-    CODEC_FIELD(struct found, 1, sequence, CODEC_U64, 0),
-    CODEC_FIELD(struct found, 2, start_ms, CODEC_U64, 0),
-    CODEC_FIELD(struct found, 3, serial, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 4, mid, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 5, sender, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 6, recipient, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 7, subject, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 8, disposition, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 9, fate, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 10, response, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 11, sender_ip, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 12, message_id, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 13, size, CODEC_U64, 0),
-    CODEC_FIELD(struct found, 14, user, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 15, verdicts, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 16, files, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 17, class, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 18, from, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 19, cut, CODEC_BOOL, 0),
-    CODEC_FIELD(struct found, 20, deliveries, CODEC_TEXT, 0),
-    CODEC_FIELD(struct found, 21, delivered_ms, CODEC_U64, 0),
-};
-static const struct codec found_codec = CODEC(struct found, "found", found_fields);
-
-static const struct column found_columns[] = {
-    {"SEQUENCE", "sequence", COLUMN_TEXT},
-    {"TIME", "start_ms", COLUMN_TIME},
-    {"SERIAL", "serial", COLUMN_TEXT},
-    {"MID", "mid", COLUMN_TEXT},
-    {"FROM", "sender", COLUMN_TEXT},
-    {"TO", "recipient", COLUMN_TEXT},
-    {"SUBJECT", "subject", COLUMN_TEXT},
-    {"OUTCOME", "disposition", COLUMN_TEXT},
-    {"EXPORT", "fate", COLUMN_TEXT},
-    /* A screen has no room for these; a spreadsheet does. */
-    {"REASON", "response", COLUMN_TEXT},
-    {"ADDRESS", "sender_ip", COLUMN_TEXT},
-    {"MESSAGE ID", "message_id", COLUMN_TEXT},
-    {"SIZE", "size", COLUMN_TEXT},
-    {"USER", "user", COLUMN_TEXT},
-    {"VERDICTS", "verdicts", COLUMN_TEXT},
-    {"FILES", "files", COLUMN_TEXT},
-    {"CLASS", "class", COLUMN_TEXT},
-    {"HEADER FROM", "from", COLUMN_TEXT},
-    {"TRUNCATED", "cut", COLUMN_YES_NO},
-    {"DELIVERIES", "deliveries", COLUMN_TEXT},
-    {"DELIVERED AT", "delivered_ms", COLUMN_TIME},
-};
-#define SCREEN_COLUMNS 9
-
-/* For people. What is piped has the columns above, which scripts may count on. */
 static const struct column terminal_columns[] = {
-    {"TIME", "start_ms", COLUMN_TIME},
-    {"SERIAL", "serial", COLUMN_TEXT},
-    {"MID", "mid", COLUMN_TEXT},
-    {"SENDER", "sender", COLUMN_TEXT},
-    {"TO", "recipient", COLUMN_TEXT},
-    {"SUBJECT", "subject", COLUMN_TEXT},
-    {"OUTCOME", "disposition", COLUMN_TEXT},
+    {"TIME", "time_ms", COLUMN_TIME},   {"SERIAL", "serial", COLUMN_TEXT},
+    {"MID", "mid", COLUMN_TEXT},        {"SENDER", "from", COLUMN_TEXT},
+    {"TO", "to", COLUMN_TEXT},          {"SUBJECT", "subject", COLUMN_TEXT},
+    {"OUTCOME", "result", COLUMN_TEXT},
+};
+
+static const struct column request_columns[] = {
+    {"TIME", "time_ms", COLUMN_TIME},    {"SERIAL", "serial", COLUMN_TEXT},
+    {"REQUEST", "request", COLUMN_TEXT}, {"CLIENT", "client", COLUMN_TEXT},
+    {"USER", "user", COLUMN_TEXT},       {"METHOD", "method", COLUMN_TEXT},
+    {"URL", "url", COLUMN_TEXT},         {"STATUS", "status", COLUMN_TEXT},
+    {"OUTCOME", "result", COLUMN_TEXT},  {"ACTION", "action", COLUMN_TEXT},
 };
 
 /* Such a recipient is in neither `recipients` nor `recipient_count`. */
@@ -166,91 +100,14 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
                : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);
 }
 
-/* A spreadsheet has room for all of them. False when memory runs out. */
-static bool list_cell(struct cli *cli, const struct message_record *record, struct slice *out,
-                      bool (*list)(struct buffer *out, const struct message_record *record))
+int record_print_csv(const struct cli *cli, const struct codec *table,
+                     union list_of_rpc_record rows, bool has_titles)
 {
-    struct buffer all = {0};
-    bool done = list(&all, record);
-    *out = arena_copy(&cli->arena, buffer_slice(&all));
-    buffer_release(&all);
-    return done;
+    struct buffer text = {0};
+    const bool done = (!has_titles || csv_titles(&text, table)) &&
+                      table_csv_rows(&text, table, rows, (struct csv_zone){.is_local = true});
+    return output_text(cli, &text, done);
 }
-
-static void fill_found(struct cli *cli, const struct rpc_record *row, struct found *out)
-{
-    const struct message_record *record = &row->record;
-    *out = (struct found){
-        .sequence = row->sequence,
-        .start_ms = message_arrival_ms(record),
-        .serial = record->serial,
-        .mid = record_name(cli, record),
-        .sender = record->sender.size > 0 ? record->sender : record->request.user,
-        .recipient = recipients_of(cli, record),
-        .subject = record->subject,
-        .disposition = result_word(cli, row),
-        .fate = row->fate,
-        .response = record->response,
-        .sender_ip = record->sender_ip,
-        .message_id = record->message_id,
-        .size = record->size,
-        .user = record->request.user,
-        .class = row->class,
-        .from = record_form_of(record)->kind == RECORD_WEB ? slice_of("") : record->from,
-        .cut = record->cut,
-        .delivered_ms = csv_delivered_ms(row->results),
-    };
-}
-
-/* Add what only a spreadsheet has room for. False when memory runs out. */
-static bool fill_cells(struct cli *cli, const struct message_record *record, struct found *out)
-{
-    return list_cell(cli, record, &out->recipient, csv_recipients) &&
-           list_cell(cli, record, &out->verdicts, csv_verdicts) &&
-           list_cell(cli, record, &out->files, csv_files) &&
-           list_cell(cli, record, &out->deliveries, csv_deliveries);
-}
-
-int record_print_flat(struct cli *cli, const struct rpc_record *row)
-{
-    struct found found;
-    struct codec_list list = {.items = &found, .count = row != NULL};
-    if (row == NULL) {
-        return cli->csv
-                   ? output_list(cli, &found_codec, &list, found_columns, COUNT(found_columns), "")
-                   : 0;
-    }
-    fill_found(cli, row, &found);
-    found.disposition = row->record.disposition; /* As in the CSV, also on a terminal. */
-    if (!fill_cells(cli, &row->record, &found)) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
-    }
-    return cli->csv ? output_csv_rows(&found_codec, &list, found_columns, COUNT(found_columns))
-                    : output_json_row(&found_codec, &found, found_columns, COUNT(found_columns));
-}
-
-static const struct column request_columns[] = {
-    {"TIME", "start_ms", COLUMN_TIME},
-    {"SERIAL", "serial", COLUMN_TEXT},
-    {"REQUEST", "number", COLUMN_TEXT},
-    {"CLIENT", "client", COLUMN_TEXT},
-    {"USER", "user", COLUMN_TEXT},
-    {"METHOD", "method", COLUMN_TEXT},
-    {"URL", "url", COLUMN_TEXT},
-    {"STATUS", "status", COLUMN_TEXT},
-    {"OUTCOME", "disposition", COLUMN_TEXT},
-    {"ACTION", "action", COLUMN_TEXT},
-    /* For a spreadsheet only. */
-    {"CATEGORY", "category", COLUMN_TEXT},
-    {"REPUTATION", "reputation", COLUMN_TEXT},
-    {"THREAT", "threat", COLUMN_TEXT},
-    {"POLICY", "policy", COLUMN_TEXT},
-    {"IDENTITY", "identity", COLUMN_TEXT},
-    {"SIZE", "size", COLUMN_TEXT},
-    {"VERDICTS", "verdict_list", COLUMN_TEXT},
-    {"FILES", "file_list", COLUMN_TEXT},
-};
-#define REQUEST_SCREEN_COLUMNS 10
 
 static bool are_requests(const union list_of_rpc_record *list)
 {
@@ -259,41 +116,6 @@ static bool are_requests(const union list_of_rpc_record *list)
         all = record_form_of(&list->items[i].record)->kind == RECORD_WEB;
     }
     return all;
-}
-
-struct request_row {
-    struct message_record record; /* First. */
-    struct slice verdict_list;
-    struct slice file_list;
-};
-
-/* With `continues`, here and below: more rows of a CSV file. */
-static int list_requests(struct cli *cli, const struct rpc_records *records, bool continues)
-{
-    const union list_of_rpc_record *found = &records->records;
-    const struct codec_field lists[] = {
-        CODEC_FIELD(struct request_row, 1, verdict_list, CODEC_TEXT, 0),
-        CODEC_FIELD(struct request_row, 2, file_list, CODEC_TEXT, 0),
-    };
-    const struct message_record request = {.direction = slice_of(RECORD_DIRECTION_WEB)};
-    struct codec_field fields[CODEC_FIELDS_MAX];
-    const struct codec codec = output_extend(record_form_of(&request)->view, lists, COUNT(lists),
-                                             sizeof(struct request_row), fields);
-    struct request_row *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
-    bool done = rows != NULL;
-    for (size_t i = 0; done && i < found->count; i++) {
-        rows[i].record = found->items[i].record;
-        rows[i].record.disposition = terms_result(cli, &rows[i].record);
-        done = list_cell(cli, &rows[i].record, &rows[i].verdict_list, csv_verdicts) &&
-               list_cell(cli, &rows[i].record, &rows[i].file_list, csv_files);
-    }
-    if (!done) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
-    }
-    const struct codec_list list = {.items = rows, .count = found->count};
-    const size_t count = cli->csv ? COUNT(request_columns) : REQUEST_SCREEN_COLUMNS;
-    return continues ? output_csv_rows(&codec, &list, request_columns, count)
-                     : output_list(cli, &codec, &list, request_columns, count, "");
 }
 
 /* Whether the row's message was rewritten or split, and another row shows what became of it. */
@@ -317,47 +139,39 @@ static bool is_for_people(const struct cli *cli)
     return cli->terminal && !cli->wide && !cli->csv && !cli->json;
 }
 
-static int list_for_people(struct cli *cli, const union list_of_rpc_record *found,
-                           struct found *rows)
-{
-    struct codec_list list = {.items = rows};
-    for (size_t i = 0; i < found->count; i++) {
-        const struct rpc_record *row = found->items + i;
-        if (row->casebook.size > 0) {
-            rows[i].disposition = record_text(
-                cli, "%.*s (case %.*s)", SLICE_ARG(rows[i].disposition), SLICE_ARG(row->casebook));
-        }
-        if (!is_folded(found, &row->record)) {
-            rows[list.count++] = rows[i];
-        }
-    }
-    return output_list(cli, &found_codec, &list, terminal_columns, COUNT(terminal_columns),
-                       "No matching records.");
-}
-
-static int list_messages(struct cli *cli, const struct rpc_records *records, bool continues)
+static int list_records(struct cli *cli, const struct rpc_records *records)
 {
     const union list_of_rpc_record *found = &records->records;
-    struct found *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
-    bool done = rows != NULL;
-    for (size_t i = 0; done && i < found->count; i++) {
-        const struct rpc_record *row = found->items + i;
-        fill_found(cli, row, &rows[i]);
-        done = !cli->csv || fill_cells(cli, &row->record, &rows[i]);
+    const struct codec *table = are_requests(found) ? &table_of_requests : &table_of_mail;
+    if (cli->csv) {
+        return record_print_csv(cli, table, *found, true);
     }
-    if (!done) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+    struct table_row *rows = arena_alloc(&cli->arena, found->count, sizeof *rows);
+    struct codec_list list = {.items = rows};
+    for (size_t i = 0; i < found->count; i++) {
+        const struct rpc_record *one = found->items + i;
+        struct table_row *row = &rows[list.count];
+        if (!table_row_fill(one, &cli->arena, row)) {
+            return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+        }
+        row->to = recipients_of(cli, &one->record);
+        row->result = result_word(cli, one);
+        if (is_for_people(cli) && one->casebook.size > 0) {
+            row->result = record_text(cli, "%.*s (case %.*s)", SLICE_ARG(row->result),
+                                      SLICE_ARG(one->casebook));
+        }
+        list.count += !is_for_people(cli) || !is_folded(found, &one->record);
+    }
+    const char *none = "No matching records.";
+    if (table == &table_of_requests) {
+        return output_list(cli, table, &list, request_columns, COUNT(request_columns), none);
     }
     if (is_for_people(cli)) {
-        return list_for_people(cli, found, rows);
+        return output_list(cli, table, &list, terminal_columns, COUNT(terminal_columns), none);
     }
-    const struct codec_list list = {.items = rows, .count = found->count};
-    /* EXPORT is the screen's last column, so no other moves without it. */
-    const size_t count =
-        cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS - (size_t)records->export_unused;
-    return continues ? output_csv_rows(&found_codec, &list, found_columns, count)
-                     : output_list(cli, &found_codec, &list, found_columns, count,
-                                   "No matching records.");
+    /* EXPORT is the last column, so no other moves without it. */
+    return output_list(cli, table, &list, piped_columns,
+                       COUNT(piped_columns) - (size_t)records->export_unused, none);
 }
 
 static int show_records(struct cli *cli, const struct rpc_records *records)
@@ -366,8 +180,7 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
     if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
         return exit_code;
     }
-    exit_code = are_requests(&records->records) ? list_requests(cli, records, false)
-                                                : list_messages(cli, records, false);
+    exit_code = list_records(cli, records);
     if (records->more) {
         (void)fprintf(stderr, "More results: --before %llu\n", (unsigned long long)records->next);
     }
@@ -408,11 +221,6 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
     return 0;
 }
 
-static bool names_web_class(struct slice key, struct slice value)
-{
-    return slice_is(key, "class") && slice_begins(value, RECORD_DIRECTION_WEB);
-}
-
 /* Whether the search, which begins with this page, finds only web requests. */
 static bool finds_only_requests(struct cli *cli, struct rpc_search search,
                                 const struct rpc_records *first)
@@ -428,23 +236,21 @@ static bool finds_only_requests(struct cli *cli, struct rpc_search search,
 /* Every row, in the memory of one page. With `--limit all`, only the search's words choose the columns. */
 static int print_all(struct cli *cli, struct rpc_search *search)
 {
-    const struct rpc_search_key *also = search->also.items;
     const struct arena kept = cli->arena;
     struct rpc_records page = {.more = true};
-    bool is_web = names_web_class(search->key, search->value);
+    const struct codec *table = table_of_search(search);
     bool continues = false;
     int exit_code = 0;
-    for (size_t i = 0; i < search->also.count; i++) {
-        is_web = is_web || names_web_class(also[i].key, also[i].value);
-    }
     cli->arena = (struct arena){0};
     while (exit_code == 0 && page.more) {
         search->limit = RPC_LIST_MAX;
         exit_code = find_records(cli, search, &page);
         if (exit_code == 0) {
-            is_web = is_web || (!continues && !cli_has(cli, "--limit") &&
-                                finds_only_requests(cli, *search, &page));
-            exit_code = (is_web ? list_requests : list_messages)(cli, &page, continues);
+            if (!continues && table == &table_of_mail && !cli_has(cli, "--limit") &&
+                finds_only_requests(cli, *search, &page)) {
+                table = &table_of_requests;
+            }
+            exit_code = record_print_csv(cli, table, page.records, !continues);
             continues = true;
         }
         arena_release(&cli->arena);

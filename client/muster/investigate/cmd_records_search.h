@@ -7,6 +7,7 @@
 #define CMD_RECORDS_SEARCH_H
 
 #include "cli/cli_search.h"
+#include "protocol/table_rows.h"
 
 /* Formatted, and cut to 1 KiB. */
 PRINTF_LIKE(2, 3) struct slice record_text(struct cli *cli, const char *format, ...);
@@ -14,8 +15,8 @@ PRINTF_LIKE(2, 3) struct slice record_text(struct cli *cli, const char *format, 
 /* "4711"; without a MID, "icid 7" or "request 7". */
 struct slice record_name(struct cli *cli, const struct message_record *record);
 
-/* Print a row with the columns of the CSV file: as CSV with -o csv, and otherwise as a line of JSON. NULL prints the
- * titles of a CSV file. Returns an exit code. */
-int record_print_flat(struct cli *cli, const struct rpc_record *row);
+/* Print rows of a CSV file in the local time zone. Returns an exit code. */
+int record_print_csv(const struct cli *cli, const struct codec *table,
+                     union list_of_rpc_record rows, bool has_titles);
 
 #endif

@@ -16,11 +16,12 @@
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/answer_words.h"
 #include "protocol/methods.h"
-#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
+#include "protocol/table_rows.h"
 #include "result_text.h"
 
 /* Something that happened to one of the messages. */
@@ -41,269 +42,52 @@ static const struct codec_field step_fields[] = {
 };
 static const struct codec step_codec = CODEC(struct step, "step", step_fields);
 
-struct steps {
-    struct cli *cli;
-    struct step *items;
-    size_t count;
-};
-
-static void add_step(struct steps *steps, const struct message_record *record, uint64_t at_ms,
-                     struct step step)
+/* "split into 4712" */
+static struct slice what_of(struct cli *cli, const struct rpc_step *step)
 {
-    step.at_ms = at_ms;
-    step.mid = record_name(steps->cli, record);
-    steps->items[steps->count++] = step;
-}
-
-static struct slice origin_of(struct cli *cli, const struct message_record *record)
-{
-    struct slice ip = record->sender_ip;
-    struct slice host = record->sender_host;
-    return ip.size == 0     ? record->sender_group
-           : host.size == 0 ? record_text(cli, "from %.*s", SLICE_ARG(ip))
-                            : record_text(cli, "from %.*s (%.*s)", SLICE_ARG(ip), SLICE_ARG(host));
-}
-
-static struct slice reason_of(struct cli *cli, const struct message_outcome *outcome)
-{
-    struct slice host = outcome->host;
-    struct slice response = outcome->response;
-    return host.size == 0 ? response
-           : response.size == 0
-               ? record_text(cli, "to %.*s", SLICE_ARG(host))
-               : record_text(cli, "%.*s: %.*s", SLICE_ARG(host), SLICE_ARG(response));
-}
-
-static struct slice with_tls_in(struct cli *cli, const struct rpc_record *row, struct slice origin)
-{
-    struct slice name = row->record.tls;
-    if (row->tls_in.size == 0 || !cli->terminal || cli->csv) {
-        return origin;
+    if (step->mid == 0) {
+        return slice_is(step->what, "moved") ? step->note.text : table_outcome_text(step->what);
     }
-    if (slice_equal(row->tls_in, slice_of(MESSAGE_WITHOUT_TLS))) {
-        name = slice_of("no TLS");
-    } else if (slice_equal(row->tls_in, slice_of(RECORD_TLS_NOT_LOGGED))) {
-        name = slice_of("TLS not logged");
-    }
-    return origin.size == 0 ? name
-                            : record_text(cli, "%.*s, %.*s", SLICE_ARG(origin), SLICE_ARG(name));
-}
-
-/* A record of an earlier release does not tell which of several protocols a recipient had. */
-static struct slice with_tls(struct cli *cli, const struct message_record *record,
-                             const struct message_outcome *delivery, struct slice reason)
-{
-    size_t count = 0;
-    const struct slice *protocols = record_tls_protocols(record, delivery, &count);
-    if (!cli->terminal || cli->csv || record->mid == 0) {
-        return reason;
-    }
-    if (count == 0) {
-        return record_text(cli, "%.*s%s(TLS not logged)", SLICE_ARG(reason),
-                           reason.size > 0 ? " " : "");
-    }
-    for (size_t i = 0; i < count; i++) {
-        const bool is_plain = slice_equal(protocols[i], slice_of(MESSAGE_WITHOUT_TLS));
-        const struct slice name = is_plain ? slice_of("no TLS") : protocols[i];
-        reason = record_text(cli, "%.*s%s%.*s", SLICE_ARG(reason), i == 0 ? " (" : " or ",
-                             SLICE_ARG(name));
-    }
-    return record_text(cli, "%.*s)", SLICE_ARG(reason));
-}
-
-/* "split_into" 4712 as "split into 4712". */
-static struct slice relation_of(struct cli *cli, const struct message_relation *relation)
-{
-    struct slice text = record_text(cli, "%.*s %llu", SLICE_ARG(relation->relation),
-                                    (unsigned long long)relation->mid);
-    char *blank = text.size > 0 ? memchr((void *)(uintptr_t)text.data, '_', text.size) : NULL;
+    const struct slice text =
+        record_text(cli, "%.*s %llu%s%.*s", SLICE_ARG(step->what), (unsigned long long)step->mid,
+                    step->serial.size > 0 ? " on " : "", SLICE_ARG(step->serial));
+    char *blank = memchr((void *)(uintptr_t)text.data, '_', step->what.size);
     if (blank != NULL) {
         *blank = ' ';
     }
-    return relation->serial.size == 0
-               ? text
-               : record_text(cli, "%.*s on %.*s", SLICE_ARG(text), SLICE_ARG(relation->serial));
+    return text;
 }
 
-/* The message ended while this recipient was pending: time and response are those of the delay. */
-static bool is_delay(const struct cli *cli, const struct message_outcome *outcome)
+static struct slice join(struct cli *cli, struct slice left, const char *between,
+                         struct slice right)
 {
-    return !cli->csv && outcome->response.size > 0 &&
-           slice_equal(outcome->disposition, slice_of(message_disposition_name(MESSAGE_FINISHED)));
+    if (left.size == 0 || right.size == 0) {
+        return left.size == 0 ? right : left;
+    }
+    return record_text(cli, "%.*s%s%.*s", SLICE_ARG(left), between, SLICE_ARG(right));
 }
 
-static bool has_step(const struct steps *steps, uint64_t at_ms, struct step step)
+static struct slice why_of(struct cli *cli, const struct rpc_step *step)
 {
-    for (size_t i = 0; i < steps->count; i++) {
-        const struct step *other = &steps->items[i];
-        if (other->at_ms == at_ms && slice_equal(other->mid, step.mid) &&
-            slice_equal(other->who, step.who) && slice_equal(other->why, step.why)) {
-            return true;
-        }
+    const bool is_arrival = slice_is(step->what, "began") || slice_is(step->what, "seen");
+    struct slice why = join(cli, step->peer, ": ", step->response);
+    struct slice tls = {0};
+    if (step->note.text.size > 0 && !slice_is(step->what, "moved")) {
+        return step->note.text;
     }
-    return false;
-}
-
-static void add_outcomes(struct steps *steps, const struct message_record *record,
-                         const union list_of_message_outcome *list)
-{
-    const struct message_outcome *outcomes = list->items;
-    for (size_t i = 0; i < list->count; i++) {
-        if (message_outcome_repeats_action(record, &outcomes[i])) {
-            continue;
-        }
-        uint64_t at_ms = outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms;
-        struct step step = {.who = outcomes[i].recipient,
-                            .what = terms_outcome(steps->cli, record, outcomes[i].disposition),
-                            .why = reason_of(steps->cli, &outcomes[i])};
-        if (message_disposition_is(outcomes[i].disposition, MESSAGE_DELIVERED)) {
-            step.why = with_tls(steps->cli, record, &outcomes[i], step.why);
-        }
-        if (!is_delay(steps->cli, &outcomes[i])) {
-            add_step(steps, record, at_ms, step);
-            continue;
-        }
-        struct step delay = {.mid = record_name(steps->cli, record),
-                             .who = step.who,
-                             .what = slice_of(message_disposition_name(MESSAGE_PENDING)),
-                             .why = step.why};
-        if (!has_step(steps, at_ms, delay)) {
-            add_step(steps, record, at_ms, delay);
-        }
-        if (list == &record->outcomes) {
-            step.why = slice_of("the log names no outcome");
-            add_step(steps, record, record->last_ms, step);
-        }
+    if (step->peer.size > 0 && step->response.size == 0) {
+        why = join(cli, slice_of(is_arrival ? "from" : "to"), " ", why);
     }
-}
-
-/* Aliases, and the recipients of a record of 0.1.0, which has one outcome for the whole message. */
-static void add_recipients(struct steps *steps, const struct message_record *record)
-{
-    const union delivery_list deliveries = record_deliveries(record, 0, &steps->cli->arena);
-    const union codec_texts unexplained =
-        record->outcomes.count > 0 ? deliveries.items->possible_aliases : record->recipients;
-    struct step step = {.what = slice_of("addressed"), .why = slice_of("an alias")};
-    for (size_t i = 0; i < record->aliases.count; i++) {
-        step.who = record->aliases.items[i].address;
-        add_step(steps, record, record->start_ms, step);
+    for (size_t i = 0; i < step->tls.count && cli->terminal && !cli->csv; i++) {
+        const struct slice name = step->tls.items[i];
+        tls = join(cli, tls, " or ",
+                   slice_is(name, MESSAGE_WITHOUT_TLS)     ? slice_of("no TLS")
+                   : slice_is(name, RECORD_TLS_NOT_LOGGED) ? slice_of("TLS not logged")
+                                                           : name);
     }
-    step.why = slice_of("individual outcome not recorded");
-    for (size_t i = 0; i < unexplained.count; i++) {
-        step.who = unexplained.items[i];
-        add_step(steps, record, record->start_ms, step);
-    }
-    if (record->outcomes.count == 0 && record->recipient_count > record->recipients.count) {
-        unsigned long long more = record->recipient_count - record->recipients.count;
-        step.who = record_text(steps->cli, "%llu more", more);
-        add_step(steps, record, record->start_ms, step);
-    }
-}
-
-static bool tells_event(const union list_of_message_outcome *list,
-                        const struct quarantine_event *event)
-{
-    const struct message_outcome *outcomes = list->items;
-    for (size_t i = 0; i < list->count; i++) {
-        if (outcomes[i].at_ms == event->at_ms &&
-            slice_equal(outcomes[i].disposition, event->action) &&
-            slice_equal(outcomes[i].response, event->text)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool confirms_action(const struct message_record *record,
-                            const struct quarantine_event *event)
-{
-    const struct message_action *actions = record->actions.items;
-    for (size_t i = 0; i < record->actions.count; i++) {
-        if (actions[i].logged_ms == event->at_ms && slice_equal(actions[i].action, event->action)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Once it is logged, an action stands at the gateway's time, so that it comes before the delivery. */
-static void add_actions(struct steps *steps, const struct message_record *record)
-{
-    for (size_t i = 0; i < record->actions.count; i++) {
-        const struct message_action *action = record->actions.items + i;
-        struct slice why = record_text(steps->cli, "from the quarantine %.*s, with muster",
-                                       SLICE_ARG(action->quarantine));
-        if (action->casebook.size > 0) {
-            why = record_text(steps->cli, "%.*s (case %.*s)", SLICE_ARG(why),
-                              SLICE_ARG(action->casebook));
-        }
-        add_step(steps, record, action->logged_ms != 0 ? action->logged_ms : action->at_ms,
-                 (struct step){
-                     .who = terms_on_screen("by", action->by), .what = action->action, .why = why});
-    }
-}
-
-static void add_moves(struct steps *steps, const struct rpc_record *row)
-{
-    for (size_t i = row->moves.count; i-- > 0;) {
-        const struct rpc_case_activity *move = &row->moves.items[i];
-        add_step(steps, &row->record, move->at_ms,
-                 (struct step){.who = move->by, .what = move->summary.text, .why = move->reason});
-    }
-}
-
-static void add_quarantine_events(struct steps *steps, const struct rpc_record *row)
-{
-    const struct message_record *record = &row->record;
-    const struct quarantine_event *events = record->quarantine_events.items;
-    for (size_t i = 0; i < record->quarantine_events.count; i++) {
-        if (!confirms_action(record, &events[i]) && !tells_event(&row->history, &events[i]) &&
-            !tells_event(&record->outcomes, &events[i])) {
-            add_step(steps, record, events[i].at_ms,
-                     (struct step){.what = events[i].action, .why = events[i].text});
-        }
-    }
-}
-
-/* A message may be rewritten weeks after it began, when it leaves a quarantine. */
-static uint64_t time_of(const struct message_record *record,
-                        const struct message_relation *relation)
-{
-    bool ended_it =
-        slice_equal(relation->relation, slice_of(RELATION_KIND_REWRITTEN_AS)) &&
-        slice_equal(record->overall.disposition, slice_of(message_disposition_name(MESSAGE_SPLIT)));
-    return ended_it ? record->overall.at_ms : record->start_ms;
-}
-
-static void add_steps(struct steps *steps, const struct rpc_record *row)
-{
-    const struct message_record *record = &row->record;
-    const struct message_relation *relations = record->relations.items;
-    add_step(steps, record, record->start_ms,
-             (struct step){.who = record->sender,
-                           .what = slice_of(record->started || record->complete ? "began" : "seen"),
-                           .why = with_tls_in(steps->cli, row, origin_of(steps->cli, record))});
-    add_quarantine_events(steps, row);
-    add_actions(steps, record);
-    add_moves(steps, row);
-    for (size_t i = 0; i < record->relations.count; i++) {
-        /* If only some recipients released it, the copy alone tells when. */
-        if (message_relation_is_to_copy(&relations[i]) &&
-            time_of(record, &relations[i]) == record->start_ms &&
-            slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
-            continue;
-        }
-        add_step(steps, record, time_of(record, &relations[i]),
-                 (struct step){.what = relation_of(steps->cli, &relations[i]),
-                               .why = relations[i].reason});
-    }
-    add_recipients(steps, record);
-    add_outcomes(steps, record, &row->history);
-    add_outcomes(steps, record, &record->outcomes);
-    if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
-        add_step(steps, record, record->last_ms,
-                 (struct step){.what = terms_result(steps->cli, record), .why = record->response});
-    }
+    return is_arrival || tls.size == 0
+               ? join(cli, why, ", ", tls)
+               : join(cli, why, " ", record_text(cli, "(%.*s)", SLICE_ARG(tls)));
 }
 
 /* By time; what happened at once stays as it is. */
@@ -320,24 +104,27 @@ static int compare_steps(const void *left, const void *right)
 static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t count)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT}, {"WHO", "who", COLUMN_TEXT},
-        {"WHAT", "what", COLUMN_TEXT},  {"WHY", "why", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT},
+        {"WHO", "who", COLUMN_TEXT},    {"WHAT", "what", COLUMN_TEXT},
+        {"WHY", "why", COLUMN_TEXT},    {"TIME ZONE", "at_ms", COLUMN_ZONE},
     };
-    struct steps steps = {.cli = cli};
-    size_t most = 0;
+    struct step *lines = arena_alloc(&cli->arena, count * RPC_STEPS_MAX, sizeof *lines);
+    struct codec_list list = {.items = lines};
     for (size_t i = 0; i < count; i++) {
-        const struct message_record *record = &rows[i].record;
-        most += 3 + record->aliases.count + record->recipients.count + record->relations.count +
-                2 * record->outcomes.count + record->quarantine_events.count +
-                record->actions.count + rows[i].history.count + rows[i].moves.count;
+        /* A node of 0.8.0 sends no steps. */
+        const union list_of_rpc_step steps =
+            rows[i].steps.count > 0 ? rows[i].steps : message_steps(&rows[i], &cli->arena);
+        for (const struct rpc_step *step = steps.items; step < steps.items + steps.count; step++) {
+            lines[list.count++] = (struct step){
+                .at_ms = step->at_ms,
+                .mid = record_name(cli, &rows[i].record),
+                .who = step->by.size > 0 ? terms_on_screen("by", step->by) : step->who,
+                .what = what_of(cli, step),
+                .why = why_of(cli, step)};
+        }
     }
-    steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
-    for (size_t i = 0; i < count; i++) {
-        add_steps(&steps, &rows[i]);
-    }
-    qsort(steps.items, steps.count, sizeof(*steps.items), compare_steps);
-    struct codec_list list = {.items = steps.items, .count = steps.count};
-    return output_list(cli, &step_codec, &list, columns, COUNT(columns), "");
+    qsort(lines, list.count, sizeof *lines, compare_steps);
+    return output_list(cli, &step_codec, &list, columns, COUNT(columns) - !cli->csv, "");
 }
 
 static void print_fact(struct cli *cli, const char *title, struct slice text)
@@ -475,7 +262,7 @@ static int show_story(struct cli *cli, const struct rpc_message *asked,
         }
         print_message(cli, &rows[i]);
         if (!export_unused) {
-            print_fact(cli, "export", terms_on_screen("fate", rows[i].fate));
+            print_fact(cli, "export", table_export_text(rows[i].fate));
         }
         if (cli->terminal) {
             print_copies(cli, &rows[i], rows, count);

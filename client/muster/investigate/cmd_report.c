@@ -260,7 +260,7 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-/* The last four columns appear only if they have something to show. A file has the numbers of the JSON. */
+/* The last five columns appear only if they have something to show. A file has the numbers of the JSON. */
 static int print_steps(struct cli *cli, const struct rpc_flow *flow)
 {
     struct column columns[] = {
@@ -275,6 +275,7 @@ static int print_steps(struct cli *cli, const struct rpc_flow *flow)
         {"DISARMED", "threat_disarmed", COLUMN_COUNT},
         {"STOPPED", "stopped", COLUMN_COUNT},
         {"GENERATED", "generated", COLUMN_COUNT},
+        {"TIME ZONE", "at_ms", COLUMN_ZONE},
     };
     struct rpc_flow_step *rows = arena_alloc(&cli->arena, flow->steps.count, sizeof *rows);
     struct rpc_flow_step sum = {0};
@@ -283,7 +284,8 @@ static int print_steps(struct cli *cli, const struct rpc_flow *flow)
         rows[i].refused -= cli->csv ? 0 : rows[i].stopped;
     }
     add_to_rows(&(union list_of_rpc_flow_step){.items = &sum, .count = 1}, &flow->steps);
-    const uint64_t sums[] = {sum.unclear, sum.threat_disarmed, sum.stopped, sum.generated};
+    const uint64_t sums[] = {sum.unclear, sum.threat_disarmed, sum.stopped, sum.generated,
+                             cli->csv};
     const size_t optional = COUNT(sums);
     const size_t first = COUNT(columns) - optional;
     size_t count = first;
@@ -342,27 +344,23 @@ static int run_report_flow(struct cli *cli)
     return exit_code;
 }
 
-/* A file outlives the note on the terminal, so each of its rows says whether the list is exact. */
 struct top_row {
     struct rpc_top_value value; /* First. */
-    struct slice ranking;
-    /* Both are empty without a share: "12 of 40, 30 %" for a table, and "40" for a file. */
+    /* "12 of 40, 30 %", or empty without a share. */
     struct slice share;
-    struct slice out_of;
     /* The bytes for people: "858.3 MiB". */
     struct slice size;
 };
 
-static struct top_row make_top_row(struct cli *cli, struct rpc_top_value value, bool is_exact)
+static struct top_row make_top_row(struct cli *cli, struct rpc_top_value value)
 {
-    struct top_row row = {.value = value, .ranking = slice_of(is_exact ? "exact" : "not proven")};
+    struct top_row row = {.value = value};
     char part[OUTPUT_TEXT_SIZE];
     char total[OUTPUT_TEXT_SIZE];
     row.size = record_text(cli, "%s", output_size(value.bytes, part));
     if (value.total != 0) {
         row.share = record_text(cli, "%s of %s, %.*s %%", output_count(value.messages, part),
                                 output_count(value.total, total), SLICE_ARG(value.percent));
-        row.out_of = record_text(cli, "%llu", (unsigned long long)value.total);
     }
     return row;
 }
@@ -372,11 +370,14 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
                     const struct column *given, size_t count)
 {
     static const struct codec_field more[] = {
-        CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0),
         CODEC_FIELD(struct top_row, 2, share, CODEC_TEXT, 0),
-        CODEC_FIELD(struct top_row, 3, out_of, CODEC_TEXT, 0),
         CODEC_FIELD(struct top_row, 4, size, CODEC_TEXT, 0),
     };
+    if (cli->csv) {
+        struct buffer text = {0};
+        return output_text(cli, &text,
+                           table_csv_top(&text, query, top, (struct csv_zone){.is_local = true}));
+    }
     struct codec_field fields[CODEC_FIELDS_MAX];
     const struct codec codec =
         output_extend(&rpc_top_value_codec, more, COUNT(more), sizeof(struct top_row), fields);
@@ -384,7 +385,7 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
     struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
     bool has_names = false;
     for (size_t i = 0; i < top->values.count; i++) {
-        rows[i] = make_top_row(cli, values[i], top->exact);
+        rows[i] = make_top_row(cli, values[i]);
         has_names |= values[i].label.size > 0;
     }
     struct column columns[CODEC_FIELDS_MAX];
@@ -393,16 +394,9 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
         output_hide(cli, "label", columns, &count);
     }
     if (slice_equal(query->by, slice_of(TOP_ORDER_BYTES))) {
-        columns[count++] =
-            (struct column){"BYTES", cli->terminal && !cli->csv ? "size" : "bytes", COLUMN_TEXT};
+        columns[count++] = (struct column){"BYTES", cli->terminal ? "size" : "bytes", COLUMN_TEXT};
     }
-    if (cli->csv) {
-        columns[count++] = (struct column){"RANKING", "ranking", COLUMN_TEXT};
-    }
-    if (cli->csv && top->searched) {
-        columns[count++] = (struct column){"TOTAL", "out_of", COLUMN_TEXT};
-        columns[count++] = (struct column){"PERCENT", "percent", COLUMN_TEXT};
-    } else if (top->values.count > 0 && values[0].total != 0) {
+    if (top->values.count > 0 && values[0].total != 0) {
         columns[count++] = (struct column){"SHARE", "share", COLUMN_TEXT};
     }
     char from[OUTPUT_TEXT_SIZE];
@@ -516,6 +510,10 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
         (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
                       "There may be more: --limit %d\n", RPC_TOP_MAX);
+    } else if (!cli_has(cli, "--limit") && top.values.count == RPC_TOP_MAX) {
+        (void)fprintf(stderr,
+                      "note: a top list ends after %d rows. For others, narrow the search.\n",
+                      RPC_TOP_MAX);
     }
     return exit_code;
 }

@@ -5,13 +5,14 @@
  */
 #include "result_text.h"
 
-#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/message_actions.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_terms.h"
 #include "cmd_records_search.h"
 #include "protocol/answer_words.h"
+#include "protocol/record_action.h"
+#include "protocol/table_rows.h"
 
 struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice name)
 {
@@ -26,22 +27,10 @@ static struct slice draft_text(struct cli *cli, const struct coded_draft *draft)
 
 struct slice result_word(const struct cli *cli, const struct rpc_record *row)
 {
-    static const char *const words[][2] = {{"removed", "removed later"},
-                                           {"handed_on", "passed on"},
-                                           {"maybe_held", "possibly held"},
-                                           {"maybe_expired", "probably expired"}};
-    /* Scripts may count on the words of what is piped. */
-    for (size_t i = 0; cli->terminal && !cli->csv && i < COUNT(words); i++) {
-        size_t count = 0;
-        while (count < row->results.count &&
-               slice_is(row->results.items[count].state, words[i][0])) {
-            count++;
-        }
-        if (count > 0 && count == row->results.count) {
-            return slice_of(words[i][1]);
-        }
-    }
-    return terms_result(cli, &row->record);
+    /* Scripts may count on the words of a piped table. */
+    return table_outcome_text(
+        cli->terminal ? result_outcome(row)
+                      : result_outcome_of(&row->record, message_shown_result(&row->record)));
 }
 
 struct slice result_contained_text(struct cli *cli, struct slice casebook)

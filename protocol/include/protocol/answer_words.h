@@ -25,12 +25,21 @@ bool audit_action_exists(struct slice action);
 /* Whether the outcome is the name of a refusal. */
 bool audit_line_is_refused(const struct rpc_audit_line *line);
 
-/* Set `scan`, `lookalikes` and `main_finding`, and the codes and the hold of each result. The recipients must be final. */
+/* Set `scan`, `lookalikes`, `main_finding` and `outcome`, and the codes and the hold of each result. The recipients must be final. */
 void result_words_add(struct rpc_record *row, struct arena *arena);
 
 /* The same for a result of the help desk, from nothing but the fields that this role is shown. */
 void result_words_add_for_helpdesk(struct rpc_delivery_result *result, uint64_t arrival_ms,
                                    struct arena *arena);
+
+/* The `outcome` of a row whose results have their codes. */
+struct slice result_outcome(const struct rpc_record *row);
+
+/* The word for one disposition of a record: "blocked" for a dropped web request, "rewritten" for some split mail. */
+struct slice result_outcome_of(const struct message_record *record, struct slice disposition);
+
+/* The `steps` of a row that has its `history`, `moves` and `tls_in`. They borrow from it. */
+union list_of_rpc_step message_steps(const struct rpc_record *row, struct arena *arena);
 
 /* "the filter Bad_Links matched", for a result_cause and what it is about. Empty without a cause. */
 struct coded result_words_cause(struct slice cause, struct slice name, struct arena *arena);

@@ -26,14 +26,20 @@ bool csv_text(struct buffer *out, struct slice text, const char *end);
  * with " +N" if the message had N more than its record names. False when memory runs out. */
 bool csv_recipients(struct buffer *out, const struct message_record *record);
 
-/* The same for all verdicts, and all files: "a.pdf (SHA-256) | b.zip". */
-bool csv_verdicts(struct buffer *out, const struct message_record *record);
-bool csv_files(struct buffer *out, const struct message_record *record);
+/* The zone of a file's times. Zero is UTC. */
+struct csv_zone {
+    bool is_local; /* The process's own, with its summer time. */
+    int64_t offset_s;
+};
 
-/* The same for all deliveries: "a@x.test: removed | b@x.test: bounced". */
-bool csv_deliveries(struct buffer *out, const struct message_record *record);
+#define CSV_ZONE_SIZE 32
 
-/* When the last recipient who got the message got it; 0 if nobody has. */
-uint64_t csv_delivered_ms(union list_of_record_result results);
+/* "UTC+01:00": the zone at this time, into `out`, which it returns. */
+const char *csv_zone_text(struct csv_zone zone, uint64_t at_ms, char out[CSV_ZONE_SIZE]);
+
+/* A table is a codec whose fields are its columns. The field `delivered_at_ms` is a time with the title DELIVERED AT. A
+ * last column, TIME ZONE, names the zone of the row's times, which is that of its first. False when memory runs out. */
+bool csv_titles(struct buffer *out, const struct codec *table);
+bool csv_row(struct buffer *out, const struct codec *table, const void *row, struct csv_zone zone);
 
 #endif

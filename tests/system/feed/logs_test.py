@@ -145,6 +145,8 @@ def requests(cluster: Cluster, node: Node) -> None:
     [row] = csv.DictReader(table.lstrip("\ufeff").lower().splitlines())
     url = "https://www.site10.test:443/news/10/index.html"
     check_equal("columns", (row["url"], row["user"], row["status"]), (url, "corp\\user10@realm", "403"))
+    flat = node.muster("records", "follow", "class", "web threat", "word", "user10", "--flat", "--no-wait")
+    check_equal("a flat row", [json.loads(flat)[name] for name in ("url", "result")], [url, "blocked"])
     shown = node.muster("records", "show", "request", row["request"], "--serial", "W")
     check(url in shown and digest(10) in shown and "subject" not in shown, shown)
     check_equal("in a mixed list", search(node, "W", "url", url)[0]["subject"], f"GET {url}")

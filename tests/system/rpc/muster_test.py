@@ -267,8 +267,13 @@ def test_records_are_searched_and_shown(c: Checker) -> None:
                                            ("both", [mail, allowed], ["dropped", "allowed"], ["delivered"])):
         answers = {"records.search": found(*rows)}
         c.run(name, ["records", "search"], answers=answers, out=screen, not_out=not_screen)
-        c.run(f"{name}: CSV is as released", ["records", "search", "-o", "csv"], answers=answers,
-              out=["delivered", "dropped"], not_out=["exported", "allowed"])
+        text = c.run(f"{name} as CSV", ["records", "search", "-o", "csv"], answers=answers).stdout
+        cells = list(csv.DictReader(io.StringIO(text)))
+        check_equal("the words of the screen", {row[title] for row in cells for title in ("RESULT", "EXPORT")
+                                                if title in row} & {*screen, *not_screen},
+                    {*screen})
+        check_equal("the stored words", [row["DISPOSITION"] for row in cells],
+                    [row["record"]["disposition"] for row in rows])
     many = [f"recipient-{n}@x.test" for n in range(100)]
     c.run("more than a record names", ["records", "search", "-o", "csv"], out=[", ".join(many) + " +20"],
           answers={"records.search": found(stored(7, recipients=many, recipient_count=120))})

@@ -83,7 +83,7 @@ def test_delays(node: Node) -> None:
     assert said[6].endswith("297 more") and said[7].endswith("297 more after up to 100 minutes")
     assert "after 100 minutes" in node.muster("delivery", "search", "mia@partner.test")
     rows = list(csv.DictReader(node.muster("records", "search", "class:mail", "-o", "csv").splitlines()))
-    assert list(rows[0])[-2:] == ["DELIVERIES", "DELIVERED AT"]
+    assert list(rows[0])[-4:] == ["DELIVERIES", "DELIVERED AT", "DISPOSITION", "TIME ZONE"]
     minutes = {1: 0, 2: 100, 5: 200, 6: 0, 7: 100}
     assert {int(row["MID"]): row["DELIVERED AT"][:16] for row in rows if row["DELIVERED AT"]} == {
         mid: time.strftime("%Y-%m-%d %H:%M", time.gmtime(START_S + 60 * late)) for mid, late in minutes.items()}
@@ -170,7 +170,7 @@ def test_following_a_search(node: Node) -> None:
     assert (row["mid"], row["subject"], row["result"]) == ("1", "=1+1 給与", "delivered")
     assert [one["record"]["disposition"] for one in follow("mid:1")] == ["delivered"]
     file = node.muster("records", "search", "mid:1", "-o", "csv").lstrip("\ufeff").splitlines()
-    assert list(row) == file[0].lower().replace(" ", "_").split(",")
+    assert [*row, "time_zone"] == file[0].lower().replace(" ", "_").split(",")
     followed = node.muster("records", "follow", "mid:1", "--no-wait", "--flat", "-o", "csv").splitlines()
     assert [line.partition(",")[2] for line in followed] == [line.partition(",")[2] for line in file]
     assert '''"'=1+1 給与"''' in followed[1]

@@ -4,6 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import contextlib
 import csv
+import datetime
 import http.client
 import json
 import os
@@ -241,9 +242,14 @@ def test_a_download_is_text_to_a_spreadsheet(browser: Browser, node: Node) -> No
     status, headers, text = browser.ask("GET", by("eve@example.com"))
     check_equal("a download", (status, headers["Content-Disposition"]), (200, 'attachment; filename="messages.csv"'))
     rows = list(csv.reader(text.removeprefix("\ufeff").splitlines()))
-    check_equal("its rows", [(row[2], row[3], row[6]) for row in rows],
-                [("mid", "from", "subject"), ("7", "eve@example.com", "'=1+1,\"x\"")])
-    check_equal("every recipient, once", rows[1][4], "a@x.test, b@x.test, c@x.test")
+    check_equal("its rows", [(row[3], row[4], row[6]) for row in rows],
+                [("MID", "FROM", "SUBJECT"), ("7", "eve@example.com", "'=1+1,\"x\"")])
+    check_equal("every recipient, once", rows[1][5], "a@x.test, b@x.test, c@x.test")
+    [row] = csv.DictReader(browser.ask("GET", by("eve@example.com") + "&zone=-03:30")[2].splitlines())
+    check_equal("in another zone", datetime.datetime.fromisoformat(row["TIME"] + row["TIME ZONE"][3:]).isoformat(),
+                datetime.datetime.fromisoformat(rows[1][1] + "+00:00")
+                .astimezone(datetime.timezone(-datetime.timedelta(minutes=210))).isoformat())
+    check_equal("in no zone", browser.ask("GET", path + "?zone=Berlin")[0], 400)
     check_equal("of another sender", len(browser.ask("GET", by("bob@example.com"))[2].splitlines()), 1)
     check_equal("by nobody", Browser(browser.address).ask("GET", path)[0], 401)
 
@@ -262,8 +268,8 @@ def test_a_long_download_is_whole_or_says_so(browser: Browser, node: Node) -> No
     path = "/api/v1/file/messages/messages.csv?" + urllib.parse.urlencode(
         {"params": json.dumps({"key": "address", "value": me})})
     rows = list(csv.DictReader(browser.ask("GET", path)[2].splitlines()))
-    check([int(row["mid"]) for row in rows] == sorted(times, key=lambda mid: -times[mid]), f"{len(rows)} rows in order")
-    check_equal("a row", (rows[0]["subject"][:9], rows[0]["verdicts"], rows[0]["files"]),
+    check([int(row["MID"]) for row in rows] == sorted(times, key=lambda mid: -times[mid]), f"{len(rows)} rows in order")
+    check_equal("a row", (rows[0]["SUBJECT"][:9], rows[0]["VERDICTS"], rows[0]["FILES"]),
                 ("a;'=3+3;b", "one | two", f"a.pdf ({'a' * 64})"))
 
     # The file is larger than the buffers of the sockets, so the gateway is still at work when the session ends.

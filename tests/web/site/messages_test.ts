@@ -133,7 +133,8 @@ test('messages: one says in plain words what happened, and keeps the words of th
       await openFirst(page);
       await page.locator('.answer').waitFor();
       assert.equal((await page.locator('.answer p').allInnerTexts()).join(' '), says);
-      assert.ok(!(await page.locator('.one').innerText()).includes(logged));
+      /* Only a delay has its answer in the timeline. */
+      assert.equal((await page.locator('.one').innerText()).includes(logged), mid === 2);
       await page.getByText('Details from the log').click();
       await page.getByText(logged).first().waitFor();
     });

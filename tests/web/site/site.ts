@@ -87,6 +87,8 @@ class Site {
   /* What really happened: SQL on the tables of tests/site/truth.py. */
   truth = <T = Fields>(query: string, ...values: unknown[]) => this.send<T[]>('truth', query, ...values);
   muster = (words: string[], input = '') => this.send<string>('muster', words, input);
+  /* In the browser's time zone. */
+  musterHere = (...words: string[]) => this.send<string>('muster_in_zone', words, 'Europe/Berlin');
   call = <T = Fields>(method: string, params: Fields = {}) => this.send<T>('call', method, params);
   feed = (lines: string, ...options: string[]) => this.send<null>('feed', lines, options);
   appliance = <T = Fields>(name: Appliance, changes: Fields = {}) => this.send<T>('appliance', name, changes);

@@ -8,6 +8,7 @@ import { cluster } from '../live/cluster';
 import { useSideReply } from '../live/reply';
 import { address, go, route } from '../show/route';
 import { arrivalOf, moment, stepName } from '../show/time';
+import { offsetAt, saveFile } from '../wire/files';
 import type { Flow, FlowStep } from '../wire/types';
 import { t, word } from '../words/words';
 import { classesIn, FlowChart } from './charts';
@@ -58,6 +59,23 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
   );
 }
 
+/* The file of `muster report flow -o csv`, whose `refused` includes `stopped`. The days are the browser's, which only
+ * the page knows. */
+function saveFlow(steps: FlowStep[]): void {
+  const rare = (['unclear', 'threat_disarmed', 'stopped', 'generated'] as const).filter(name =>
+    steps.some(step => step[name] > 0),
+  );
+  const names = ['clean', 'graymail', 'spam', 'refused', 'threat', 'threat_delivered', ...rare] as const;
+  const titles = names.map(name => name.replace('threat_dis', 'dis').replace('threat', 'threats').replace('_', ' '));
+  const rows = steps.map(step => [
+    new Date(step.at ?? '').toLocaleString('sv'),
+    ...names.map(name => step[name] + (name === 'refused' ? step.stopped : 0)),
+    `UTC${offsetAt(step.at)}`,
+  ]);
+  const lines = [`\ufefffrom,${titles},time zone`.toUpperCase(), ...rows];
+  saveFile('flow.csv', new Blob([`${lines.join('\r\n')}\r\n`], { type: 'text/csv' }));
+}
+
 /* A link to the week that ends with the newest mail. */
 function WhereMailIs({ view }: { view: View }) {
   const search = searchOf(
@@ -100,6 +118,9 @@ export function Steps({ flow: { steps, view, oldest }, about }: { flow: Counted<
         <span class="sp" />
         <button type="button" class="quiet" onClick={() => setAsTable(!asTable)}>
           {asTable ? t('as_chart') : t('as_table')}
+        </button>
+        <button type="button" class="quiet" onClick={() => saveFlow(steps)}>
+          {t('export_csv')}
         </button>
       </header>
       {asTable && <FlowTable steps={steps} view={view} daily={daily} />}

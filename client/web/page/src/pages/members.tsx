@@ -145,9 +145,7 @@ function AddMachine({ onClose }: { onClose: () => void }) {
   const [token, setToken] = useState('');
   const [earlier, setEarlier] = useState<string[]>([]); /* The nodes that were members before the token was made. */
   const members = cluster.value?.members ?? [];
-  const arrival = members.find(
-    one => one.name === name.trim() && one.standing !== 'removed' && !earlier.includes(one.node_id),
-  );
+  const arrival = members.find(one => one.name === name.trim() && !earlier.includes(one.node_id));
   const joined = arrival?.standing === 'member';
   const makeToken = async () => {
     setEarlier(members.filter(one => one.standing === 'member').map(one => one.node_id));

@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { messageName } from '../casebook/held_act';
 import { holdsOf } from '../casebook/holds';
@@ -16,38 +15,16 @@ import { Foreign, plain } from '../show/foreign';
 import { LookalikeNotes } from '../show/lookalike';
 import { address } from '../show/route';
 import { Moment } from '../show/time';
-import { call } from '../wire/call';
-import { exists } from '../wire/session';
-import type { MessageRecord, StoredRecord } from '../wire/types';
-import { entryText } from '../words/journal';
+import type { MessageRecord, MessageStep, StoredRecord } from '../wire/types';
+import { actorName } from '../words/audit_text';
+import { codedText } from '../words/coded';
 import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { sentenceFor, t, word } from '../words/words';
-import { isWeb, otherRecipients, outcomeOf, recipientsOf, related, senderOf, sizeText } from './message_facts';
-import { actionText, Contained, laterWord, Results } from './result_text';
-
-/* A recipient that was delayed, and whose end the log does not name, was pending at the time of the delay. */
-const stepOf = (of: MessageRecord, disposition: string, response?: string) =>
-  outcomeOf(of, disposition === 'finished' && response ? 'pending' : disposition);
-
-type Step = [at: string | null, what: string];
-
-/* muster's own action takes the place of the log's line about it. */
-function quarantineSteps({ quarantine_events = [], actions = [] }: MessageRecord): Step[] {
-  const logged = quarantine_events.filter(
-    ({ at, action }) => !actions.some(own => own.logged === at && own.action === action),
-  );
-  const steps = [
-    ...logged.map(
-      ({ at, action, text }): Step => [
-        at,
-        sentenceFor('timeline', action) ? word('timeline', action) : plain(text, 300),
-      ],
-    ),
-    ...actions.map((own): Step => [own.logged ?? own.at, actionText(own)]),
-  ];
-  return steps.sort(([one], [other]) => Date.parse(one ?? '') - Date.parse(other ?? ''));
-}
+import { Failed } from './freshness';
+import { isWeb, otherRecipients, recipientsOf, related, senderOf, sizeText } from './message_facts';
+import type { Story } from './message_search';
+import { Contained, Results } from './result_text';
 
 /* The messages that this one came from. The reason tells a bcc copy from a bounce. */
 function originRows(record: MessageRecord): Row[] {
@@ -66,39 +43,43 @@ function originRows(record: MessageRecord): Row[] {
   });
 }
 
-function Happened({ of }: { of: StoredRecord }) {
-  const record = of.record;
-  const from = [record.sender_ip, record.sender_host && `(${record.sender_host})`].filter(Boolean).join(' ');
-  const rest = [
-    of.tls_in === 'none' || of.tls_in === 'not_logged' ? t(`tls_${of.tls_in}`) : record.tls,
-    !isWeb(record) && record.request?.user && t('logged_in_as', { user: record.request.user }),
-  ];
-  /* A copy may be made days after the connection, as at a release. */
-  const connected = related(record, 'rewritten_from') ? null : record.start;
-  const acted =
-    of.results?.filter(one => ['deleted', 'released'].includes(laterWord(one) ?? '')).flatMap(one => one.recipients) ??
-    [];
-  const outcomes = record.outcomes?.filter(one => !acted.includes(one.recipient)) ?? [];
-  /* An outgoing connection without a message came from nowhere. */
-  const arrival = t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) });
-  const lines: Step[] = [
-    ...(record.mid || record.direction !== 'outgoing' ? [[connected, arrival] as Step] : []),
-    ...quarantineSteps(record),
-    ...outcomes.map(
-      ({ at, recipient, disposition = '', response }): Step => [
-        at,
-        plain([recipient, stepOf(record, disposition, response)].filter(Boolean).join(': '), 600),
-      ],
-    ),
-    ...(record.outcomes?.length ? [] : [[record.last, outcomeOf(record, record.disposition)] as Step]),
-    ...(of.moves ?? []).map((one): Step => [one.at, entryText(one)]).reverse(),
-  ];
+/* The log's words for other steps are under "Details from the log". */
+const answeredSteps = ['pending', 'bounced', 'moved'];
+
+function stepText(step: MessageStep, record: MessageRecord): string {
+  const { what, who, by, peer, tls = [], response, note, mid, serial } = step;
+  const protocols = tls.map(one => (one === 'none' || one === 'not_logged' ? t(`tls_${one}`) : one)).join(' / ');
+  const isCopy = related(record, 'rewritten_from') || related(record, 'split_from');
+  if (what === 'began' || what === 'seen') {
+    const user = !isWeb(record) && record.request?.user && t('logged_in_as', { user: record.request.user });
+    const from = [peer, protocols, user].filter(Boolean).join(', ');
+    return peer && !isCopy ? t('connection_from', { from }) : word('timeline', what);
+  }
+  const name = word(!who && sentenceFor('timeline', what) ? 'timeline' : 'outcome', what);
+  const other = mid && `MID ${mid}${serial ? ` (${applianceName(serial)})` : ''}`;
+  const noted = note?.code && codedText(note);
+  const event = what === 'moved' ? noted : [[who, name].filter(Boolean).join(': '), other].filter(Boolean).join(' ');
+  const reason = (mid || answeredSteps.includes(what)) && response;
+  const origin = [what !== 'moved' && noted, by && actorName(by)].filter(Boolean).join(' · ');
+  return [[event, origin].filter(Boolean).join(' · '), reason].filter(Boolean).join(' – ');
+}
+
+/* The steps of the message, and of its originals and copies. */
+function Timeline({ of, family }: { of: StoredRecord; family: StoredRecord[] }) {
+  const lines = family.flatMap(({ record, steps = [] }) => steps.map(step => ({ record, step })));
+  lines.sort((a, b) => Date.parse(a.step.at ?? '') - Date.parse(b.step.at ?? ''));
+  const hasOneDay = new Set(lines.map(({ step }) => new Date(step.at ?? '').toDateString())).size === 1;
   return (
     <ul class="tl">
-      {lines.map(([at, what]) => (
+      {lines.map(({ record, step }) => (
         <li>
-          <span class="dim">{at ? <Moment at={at} seconds /> : ''}</span>
-          <span>{what}</span>
+          <span class="dim">
+            <Moment at={step.at} seconds dated={!hasOneDay} />
+          </span>
+          <span>
+            {record.mid !== of.record.mid && <span class="dim">MID {record.mid}: </span>}
+            {plain(stepText(step, record), 1000)}
+          </span>
         </li>
       ))}
     </ul>
@@ -147,23 +128,11 @@ function titleOf(record: MessageRecord): string {
   return t(isWeb(record) ? 'request_on' : record.direction === 'file' ? 'file_verdict_on' : 'connection_on', { on });
 }
 
-/* The list has brought all that is shown. Asking again is what puts the message into the access log. */
-function useNoteOpened({ serial, mid, icid = 0 }: MessageRecord): void {
-  useEffect(() => {
-    if (exists('records.show')) {
-      call('records.show', mid ? { serial, mid } : { serial, mid, icid }, { reads: true, stale: true }).catch(
-        () => null,
-      );
-    }
-  }, [serial, mid, icid]);
-}
-
 type Row = [string, preact.ComponentChildren];
 
-export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
+export function Message({ of, story, onClose }: { of: StoredRecord; story: Story; onClose: () => void }) {
   const own = useOwnDomains();
   const { record } = of;
-  useNoteOpened(record);
   const more = otherRecipients(record);
   const title = titleOf(record);
   const web = isWeb(record) ? of.results?.[0] : undefined;
@@ -242,7 +211,8 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
         )}
         <div>
           <h2>{t('happened')}</h2>
-          <Happened of={of} />
+          <Failed reply={story.reply} />
+          <Timeline of={of} family={story.family} />
         </div>
         <Evidence of={of} />
       </div>

@@ -6,12 +6,8 @@ export const related = (record: Partial<Pick<MessageRecord, 'relations'>>, name:
 
 export const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web';
 
-/* `split` is stored for every message that went on as others. */
-export function outcomeOf(of: Partial<Pick<MessageRecord, 'direction' | 'relations'>>, disposition: string): string {
-  if (disposition === 'split' && related(of, 'handed_to')) return word('outcome', 'handed_on');
-  const rewritten = disposition === 'split' && related(of, 'rewritten_as') && !related(of, 'split_into');
-  return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
-}
+export const outcomeOf = (of: { direction?: string | undefined }, disposition: string) =>
+  word(isWeb(of) ? 'web' : 'outcome', disposition);
 
 /* A web request is from a user or an address, and to a host. */
 export const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from : record.sender) || record.sender_ip;

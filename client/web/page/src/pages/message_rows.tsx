@@ -17,18 +17,15 @@ import type { Entry, MessageRecord, StoredRecord } from '../wire/types';
 import { storedText } from '../words/stored';
 import { number, t, word } from '../words/words';
 import { firstRecipient, otherRecipients, outcomeOf, senderOf, sizeText } from './message_facts';
+import { openName } from './message_search';
 import { Findings, laterWord } from './result_text';
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
   const reached = of.results?.filter(one => one.disposition === 'delivered' && !laterWord(one)) ?? [];
-  if (reached.length > 0 && reached.every(one => one.cause === 'removed')) {
-    return <span>{t('outcome_removed')}</span>;
-  }
-  const [main] = of.results?.filter(one => one.disposition === of.record.disposition) ?? [];
-  const later = main && reached.length === 0 ? laterWord(main) : undefined;
-  const name = outcomeOf(of.record, later ?? (main?.disarmed ? 'disarmed' : of.record.disposition));
-  return (of.class === 'threat' && reached.some(one => !one.disarmed)) || (of.case && reached.length > 0) ? (
+  const name = of.outcome ? word('outcome', of.outcome) : outcomeOf(of.record, of.record.disposition);
+  const isHarmful = (of.class === 'threat' && reached.some(one => !one.disarmed)) || (of.case && reached.length > 0);
+  return isHarmful && of.outcome !== 'removed' ? (
     <span class="tag bad" title={t('delivered_threat')}>
       {name}
     </span>
@@ -63,7 +60,7 @@ interface TableProps extends RowsProps {
 
 /* Each row begins with its time, which is the link that opens it. */
 function Table({ records, open, cells, children }: TableProps) {
-  const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: String(one.sequence) });
+  const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: openName(one) });
   const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open) });
   return (
     <table class="fixed slim">

@@ -81,6 +81,36 @@ export function useFound(query: Query, range: Range | undefined, limit: number):
   });
 }
 
+/* A message in an address: "93-4711-SERIAL", or "93-i7-SERIAL" without a MID. Its sequence alone would find it only
+ * among the listed rows, and only until its next log line. */
+export const openName = ({ sequence, record: { mid, icid, serial } }: StoredRecord) =>
+  `${sequence}-${mid || `i${icid}`}-${serial}`;
+
+export interface Story {
+  /* The listed row, if there is one. */
+  open: StoredRecord | undefined;
+  /* The message with its originals and copies, each with its steps. */
+  family: StoredRecord[];
+  reply: Reply<Records>;
+}
+
+export function useStory(name: string | undefined, listed: StoredRecord[]): Story {
+  const sequence = Number.parseInt(name ?? '', 10);
+  const row = listed.find(one => one.sequence === sequence);
+  const [, hasNoMid, number, serial] = /^\d+-(i?)(\d+)-(.*)$/s.exec(row ? openName(row) : (name ?? '')) ?? [];
+  const mid = hasNoMid ? 0 : Number(number);
+  const reply = useSideReply('records.show', serial ? { serial, mid, ...(mid ? {} : { icid: Number(number) }) } : null);
+  const all = serial && !reply.isAwaited ? (reply.value?.records ?? []) : [];
+  /* A gateway can use a MID again, and a message's sequence only rises. */
+  const uses = all.filter(one => (one.record.mid ?? 0) === mid).sort((a, b) => a.sequence - b.sequence);
+  const own = uses.find(one => one.sequence >= sequence) ?? uses.at(-1);
+  return {
+    open: row ?? listed.find(one => one.sequence === own?.sequence) ?? own,
+    family: own && uses.length > 1 ? [own] : all,
+    reply,
+  };
+}
+
 /* null if the node cannot tell; undefined until it has answered. */
 type Counted = { mail: number; web: number; isAwaited: boolean } | null | undefined;
 

@@ -10,6 +10,7 @@ import { Button, Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { periodOf, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
+import { arrivalOf } from '../show/time';
 import { messagesFile } from '../wire/files';
 import { exists } from '../wire/session';
 import { keyTable, type StoredRecord, type Term } from '../wire/types';
@@ -20,7 +21,7 @@ import { Failed, Freshness, feedCommand } from './freshness';
 import { Message } from './message_detail';
 import { isWeb, outcomeOf } from './message_facts';
 import { MailRows, WebRows } from './message_rows';
-import { type Found, useCount, useFound, useSideCount } from './message_search';
+import { type Found, useCount, useFound, useSideCount, useStory } from './message_search';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
 import {
@@ -261,12 +262,14 @@ export function MessagesPage() {
   const explained = useReply('records.explain', query.q ? search : null).value;
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
-  const open = records.find(one => String(one.sequence) === query.open);
+  const story = useStory(query.open, records);
+  const { open } = story;
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
   const tab = reply.value?.tab ?? (isWeb(query) ? 'web' : 'mail');
   const totals = useTotals(query, range, reply, hasWeb);
-  const exported = hasWeb && totals.web !== 0 ? searchOf({ direction: tab, ...query }, range) : search;
+  const isMixed = tab === 'web' || (hasWeb && totals.web !== 0);
+  const exported = isMixed ? searchOf({ direction: tab, ...query }, range) : search;
   return (
     <>
       <div class="head">
@@ -292,7 +295,7 @@ export function MessagesPage() {
           <GroupMenu web={tab === 'web'} choose={by => showGroups(query, by, records, tab)} />
         )}
         {records.length > 0 && !people && (
-          <a class="btn wide" href={messagesFile(exported)} download="messages.csv">
+          <a class="btn" href={messagesFile(exported, arrivalOf(records[0]?.record))} download="messages.csv">
             {t('export_csv')}
           </a>
         )}
@@ -306,6 +309,7 @@ export function MessagesPage() {
         count={narrowed && !query.disposition && <OutcomeCounts query={query} tab={tab} />}
       />
       <Failed reply={reply} />
+      {query.open && !open && <Failed reply={story.reply} />}
       {records.length > 0 && <Offers offers={offers?.filter(one => one.change !== 'browsing')} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">
@@ -323,10 +327,10 @@ export function MessagesPage() {
         </div>
       )}
       {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
-      {records.length > 0 && !people && (
+      {(records.length > 0 || open) && !people && (
         <div class={`split ${open ? '' : 'only'}`}>
           <div class="list">
-            <div class="panel">
+            <div class="panel" hidden={records.length === 0}>
               {tab === 'web' ? (
                 <WebRows records={records} open={open} />
               ) : (
@@ -343,7 +347,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message key={query.open} of={open} onClose={() => refine({ open: undefined })} />}
+          {open && <Message key={query.open} of={open} story={story} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
       {reply.value && !reply.value.more && records.length === 0 && <Reach />}

@@ -7,7 +7,7 @@ import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { address } from '../show/route';
 import { arrivalOf, moment, momentBeside, whole } from '../show/time';
-import type { DeliveryAction, MessageRecord, RecordResult, StoredRecord, Time } from '../wire/types';
+import type { MessageRecord, RecordResult, StoredRecord, Time } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { codedParts, codedText, isJapanese, type Said } from '../words/coded';
 import { parts, t, word } from '../words/words';
@@ -20,15 +20,6 @@ type Told = Pick<RecordResult, 'what' | 'remarks' | 'recipients' | 'unlisted' | 
 
 /* Empty if the node gives no reason. */
 export const whyOf = (why: Said | null | undefined) => (why?.code ? codedText(why) : '');
-
-/* Who has released or deleted the message with muster, and when. */
-export function actionText({ action, quarantine, by, at, case: id }: DeliveryAction): string {
-  const texts = Object.entries({ action, quarantine, by: actorName(by), case: id });
-  return codedText({
-    code: id ? 'message_acted_in_case' : 'message_acted',
-    values: [...texts.map(([name, text]) => ({ name, text })), { name: 'at', at }],
-  });
-}
 
 /* The word for a result that its disposition would misname. */
 export const laterWord = ({ what }: Told) =>

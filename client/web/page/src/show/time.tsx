@@ -140,13 +140,22 @@ export function ago(at: Date | string | number): string {
     : t('ago_d', { n: Math.floor(seconds / 86400) });
 }
 
-export function Moment({ at, briefly, seconds }: { at: At | undefined; briefly?: boolean; seconds?: boolean }) {
+interface MomentProps {
+  at: At | undefined;
+  briefly?: boolean;
+  seconds?: boolean;
+  /* Today is named too, beside other days. */
+  dated?: boolean;
+}
+
+export function Moment({ at, briefly, seconds, dated }: MomentProps) {
   if (!at) {
     return <>–</>;
   }
+  const ofToday = () => (dated ? formatted(new Date(at), { ...dayStyle, ...clockStyle }) : clock(at, seconds));
   return (
     <time dateTime={at} title={whole(at)}>
-      {seconds && isToday(at) ? clock(at, true) : moment(at, briefly)}
+      {isToday(at) ? ofToday() : moment(at, briefly)}
     </time>
   );
 }

@@ -5,16 +5,21 @@
  */
 import type { Params } from './types';
 
-const file = (path: string, params: object) =>
-  `/api/v1/file/${path}?${new URLSearchParams({ params: JSON.stringify(params) })}`;
+const file = (path: string, params: object, more = {}) =>
+  `/api/v1/file/${path}?${new URLSearchParams({ params: JSON.stringify(params), ...more })}`;
 
-export const messagesFile = (search: Params<'records.search'>) => file('messages/messages.csv', search);
+/* The browser's offset from UTC at that time: "+01:00". */
+export const offsetAt = (at: string | null | undefined) =>
+  new Date(at ?? Date.now()).toTimeString().replace(/.*GMT([+-]\d\d)(\d\d).*/, '$1:$2');
+
+export const messagesFile = (search: Params<'records.search'>, newest: string | null | undefined) =>
+  file('messages/messages.csv', search, { zone: offsetAt(newest) });
 
 export const caseFile = (id: string, kind: 'json' | 'csv') => file(`case/case.${kind}`, { case: id });
 
 export const affectedFile = (query: Params<'report.affected'>) => file('report/affected.csv', query);
 
-export const reportFile = (top: Params<'report.top'>) => file('report/top.csv', top);
+export const reportFile = (top: Params<'report.top'>) => file('report/top.csv', top, { zone: offsetAt(top.until) });
 
 export function download(href: string, name = ''): void {
   const link = document.createElement('a');

@@ -1,0 +1,131 @@
+/*
+ * The page, its CSV files and the tool tell the same story: of members, timelines, lists and reports.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import type { Locator, Page } from 'playwright-core';
+import { cellsOf, countOf, mailIn, start } from './figures';
+import { site } from './site';
+
+const PHONE = 390;
+const WEEK = [new Date(start('12-10')).toISOString(), new Date(start('12-17')).toISOString()] as const;
+const IN_WEEK = `from=${WEEK[0]}&until=${WEEK[1]}`;
+const OF_WEEK = ['--since', '2026-12-10', '--until', '2026-12-16'];
+
+/* The tool prints its notes beside the file. */
+async function exported(page: Page, within: Page | Locator = page): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), within.getByText('Export CSV').click()]);
+  return (await readFile(await download.path(), 'utf8')).replace(/^"NOTE: .*\r\n/gm, '');
+}
+
+function column(file: string, title: string): string[] {
+  const [titles = [], ...rows] = file
+    .trim()
+    .split('\r\n')
+    .map(line => [...`${line},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g)].map(cell => cell[1] ?? cell[2] ?? ''));
+  assert.ok(titles.includes(title), `${title} in ${titles}`);
+  return rows.map(row => row[titles.indexOf(title)] ?? '');
+}
+
+const asFile = (...words: string[]) => site.musterHere(...words, '-o', 'csv');
+
+test('one story: a list and its files have the same words, in the same zone', async () => {
+  for (const [search, title] of [
+    ['class:mail result:quarantined', 'SUBJECT'],
+    ['class:web result:blocked', 'URL'],
+  ] as const) {
+    await site.visit({ at: `messages?q=${search}&${IN_WEEK}`, width: PHONE }, async page => {
+      const file = await exported(page);
+      assert.equal(file, await asFile('records', 'search', search, ...OF_WEEK));
+      const shown = (await page.locator('tbody .trail').allInnerTexts()).map(text => text.trim());
+      assert.ok(shown.length > 0 && column(file, title).length >= shown.length);
+      assert.deepEqual(column(file, 'RESULT').slice(0, shown.length), shown);
+      const first = await page.locator('tbody time').first().getAttribute('datetime');
+      assert.equal(Date.parse(`${column(file, 'TIME')[0]}+01:00`), Date.parse(`${first?.slice(0, 19)}Z`));
+      assert.deepEqual([...new Set(column(file, 'TIME ZONE'))], ['UTC+01:00']);
+    });
+  }
+});
+
+test('one story: a top list and the mail flow have the files of the tool', async () => {
+  await site.visit({ at: `reports/senders?order=messages&${IN_WEEK}`, width: PHONE }, async page => {
+    const file = await exported(page);
+    assert.equal(file, await asFile('report', 'top', 'sender_domain', ...OF_WEEK));
+    const shown = (await cellsOf(page.getByRole('table'))).map(([domain]) => domain);
+    assert.deepEqual(column(file, 'VALUE').slice(0, shown.length), shown);
+  });
+  await site.visit({ at: `reports?${IN_WEEK}`, width: PHONE }, async page => {
+    const file = await exported(page, page.locator('.flow-and-totals'));
+    assert.equal(file, await asFile('report', 'flow', ...OF_WEEK));
+    assert.equal(
+      column(file, 'SPAM').reduce((sum, cell) => sum + Number(cell), 0),
+      await countOf(`${mailIn(start('12-10'), start('12-17'))} AND class = 'spam'`),
+    );
+  });
+});
+
+const delayed = "Delayed: DCID 2 MID 2 to RID 0 - 4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []";
+const LATE = {
+  'Tue Dec 15 14:00:00': [
+    'New SMTP ICID 1 interface Data (192.0.2.10) address 203.0.113.9 reverse dns host mx.partner.test verified yes',
+    'Start MID 1 ICID 1',
+    'MID 1 ICID 1 From: <mia@partner.test>',
+    'MID 1 ICID 1 RID 0 To: <qroth@corp.test>',
+    'MID 1 ready 5120 bytes from <mia@partner.test>',
+    "MID 1 rewritten to MID 2 by add-heading filter 'External'",
+    'Message finished MID 1 done',
+  ],
+  'Tue Dec 15 14:01:00': [delayed],
+  'Wed Dec 16 09:00:00': [delayed.replace('Greylisted', 'Greylisted again')],
+  'Thu Dec 17 02:00:00': ['Message done DCID 3 MID 2 to RID [0]', 'Message finished MID 2 done'],
+};
+
+test('one story: a link opens its message, whose timeline has the steps of the tool', async () => {
+  const lines = Object.entries(LATE).map(([at, all]) => all.map(line => `${at} 2026 Info: ${line}\n`).join(''));
+  let link = '';
+  await site.willChange();
+  await site.feed(lines.slice(0, 2).join(''), '--serial', 'T');
+  await site.visit({ at: 'messages?mid=2&serial=T' }, async page => {
+    await page.locator('a.row-link').click();
+    link = /open=.*/.exec(page.url())?.[0] ?? '';
+  });
+  await site.feed(lines.join(''), '--serial', 'T');
+  const steps = await asFile('records', 'show', '2', '--serial', 'T');
+  /* The message has newer lines by now, and the list no longer has it. */
+  for (const list of ['q=from:nobody@partner.test', 'q=class:spam']) {
+    await site.visit({ at: `messages?${list}&${link}` }, async page => {
+      await page.locator('.tl').getByText('qroth@corp.test: delivered').waitFor();
+      const shown = await page.locator('.tl li').allInnerTexts();
+      const times = await page.locator('.tl time').evaluateAll(all => all.map(one => one.getAttribute('datetime')));
+      assert.deepEqual(
+        times.map(at => Date.parse(at ?? '')),
+        column(steps, 'TIME').map(at => Date.parse(`${at}+01:00`)),
+      );
+      for (const told of [shown, steps.split('\r\n')]) {
+        assert.equal(told.filter(line => /pending.*451.*Greylisted/.test(line)).length, 2);
+        assert.equal(told.filter(line => /rewritten as (MID )?2/i.test(line)).length, 1);
+      }
+      assert.match(shown.at(-1) ?? '', /^17 Dec/);
+      if (process.env.PIC) await page.screenshot({ path: '/tmp/story-timeline.png' });
+    });
+  }
+});
+
+test('one story: a removed node is no member', async () => {
+  await site.willChange();
+  const before = column(await asFile('cluster', 'members'), 'NAME').sort();
+  await site.join('gone', (await site.call<{ token: string }>('cluster.token.create')).token);
+  await site.muster(['cluster', 'remove', 'gone', '--yes']);
+  assert.ok(column(await asFile('cluster', 'members', '--all'), 'NAME').includes('gone'));
+  assert.deepEqual(column(await asFile('cluster', 'members'), 'NAME').sort(), before);
+  await site.visit({ at: 'system' }, async page => {
+    const table = page.getByRole('table').filter({ hasText: 'Behind' });
+    await table.waitFor();
+    assert.deepEqual(await table.locator('tbody b').allInnerTexts(), before);
+    assert.doesNotMatch(await page.locator('body').innerText(), /unreachable|\d of \d (nodes|members)/i);
+    if (process.env.PIC) await page.screenshot({ path: '/tmp/story-members.png' });
+  });
+});
