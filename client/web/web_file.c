@@ -153,6 +153,7 @@ static struct status begin_download(struct download *download, const struct web_
         return status;
     }
     download->search.limit = PAGE_ROWS;
+    download->search.brief = true;
     download->table = table_of_search(&download->search);
     return csv_titles(&download->text, download->table) ? add_rows(download, error)
                                                         : fail(STATUS_NO_MEMORY, "write a file");

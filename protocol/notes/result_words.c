@@ -381,6 +381,9 @@ static const char *find_later_word(const struct record_result *result)
 
 struct slice result_outcome(const struct rpc_record *row)
 {
+    if (row->outcome.size > 0) {
+        return row->outcome;
+    }
     const struct record_result *chief = NULL;
     size_t reached = 0;
     size_t removed = 0;

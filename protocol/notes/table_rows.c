@@ -202,6 +202,18 @@ static bool fill_cell(const struct message_record *record, struct arena *arena, 
     return done;
 }
 
+void table_row_shorten(struct rpc_record *found)
+{
+    for (size_t i = 0; i < found->results.count; i++) {
+        struct record_result *result = &found->results.items[i];
+        *result = (struct record_result){.disposition = result->disposition,
+                                         .at_ms = result->at_ms,
+                                         .state = result->state,
+                                         .category = result->category};
+    }
+    found->scan.count = found->lookalikes.count = found->record.observables.count = 0;
+}
+
 bool table_row_fill(const struct rpc_record *found, struct arena *arena, struct table_row *out)
 {
     const struct message_record *record = &found->record;

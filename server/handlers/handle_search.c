@@ -212,6 +212,7 @@ struct status handle_records_search(struct call *call, const struct rpc_search *
     size_t limit = in->limit == 0 ? SEARCH_LIMIT_DEFAULT : (size_t)in->limit;
     struct search *search = record_page_create(call, sizeof *search, limit, find_messages);
     search->page.terms = &search->plan.terms;
+    search->page.is_brief = in->brief;
     search->start = (struct message_finder){
         .store = search->page.job.store,
         .reach = &search->page.job.reach,

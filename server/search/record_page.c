@@ -23,6 +23,7 @@
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
 #include "protocol/sighting.h"
+#include "protocol/table_rows.h"
 
 /* What stands in an answer beside the rows. */
 #define PAGE_SIZE_MAX RPC_FORWARD_SIZE_MAX
@@ -181,11 +182,16 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     } else {
         row->results = delivery_results(deliveries, &arena);
     }
-    struct status status =
-        journal_view_of_message(page->job.store, &arena, &row->record, &row->moves);
+    struct status status = page->is_brief ? OK
+                                          : journal_view_of_message(page->job.store, &arena,
+                                                                    &row->record, &row->moves);
     row->record.removals = (struct slice){0}; /* The results tell them. */
     result_words_add(row, &arena);
-    row->details = list_details(&row->record, &arena);
+    if (page->is_brief) {
+        table_row_shorten(row);
+    } else {
+        row->details = list_details(&row->record, &arena);
+    }
     record_add_caption(&row->record, &arena);
     if (page->tells_history) {
         row->steps = message_steps(row, &arena);
@@ -290,8 +296,9 @@ static struct status run(struct read_job *job)
     page->view = (struct rpc_records){.records.items = page->view.records.items};
     page->size = page->value_count = 0;
     const struct status status = page->read(page);
-    return failed(status) ? status
-                          : judge_rows(job, page->view.records.items, page->view.records.count);
+    return failed(status) || page->is_brief
+               ? status
+               : judge_rows(job, page->view.records.items, page->view.records.count);
 }
 
 static struct status reply(struct read_job *job)

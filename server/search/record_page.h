@@ -24,6 +24,7 @@ struct record_page {
     struct rpc_records view;
     size_t limit; /* Messages. */
     bool tells_history;
+    bool is_brief; /* As `brief` of rpc_search. */
     /* Of its search; may be NULL. The row of a large mailing shows the recipients that they name. */
     const struct search_terms *terms;
 

@@ -414,6 +414,7 @@ static int run_records_search(struct cli *cli)
         (!wants_all && !cli_number(cli, "--limit", SEARCH_ROWS_DEFAULT, &search.limit))) {
         return CLI_EXIT_USAGE;
     }
+    search.brief = cli->csv;
     if (wants_all) {
         return cli->csv ? print_all(cli, &search) : cli_usage(cli, "--limit all needs -o csv");
     }

@@ -32,7 +32,7 @@ void result_words_add(struct rpc_record *row, struct arena *arena);
 void result_words_add_for_helpdesk(struct rpc_delivery_result *result, uint64_t arrival_ms,
                                    struct arena *arena);
 
-/* The `outcome` of a row whose results have their codes. */
+/* The row's `outcome`. If it has none yet, or comes from a node of 0.8.0, the codes of its results tell. */
 struct slice result_outcome(const struct rpc_record *row);
 
 /* The word for one disposition of a record: "blocked" for a dropped web request, "rewritten" for some split mail. */

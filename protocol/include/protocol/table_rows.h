@@ -34,6 +34,9 @@ extern const struct codec table_of_requests;
 /* The table for all that a search can find. It is that of requests only if the search asks for their class. */
 const struct codec *table_of_search(const struct rpc_search *search);
 
+/* Take out of a row with its `outcome` what no table shows, so that it is cheap to send. */
+void table_row_shorten(struct rpc_record *found);
+
 /* The row borrows from `found`, and lies in `arena`. False when memory runs out. */
 bool table_row_fill(const struct rpc_record *found, struct arena *arena, struct table_row *out);
 

@@ -92,7 +92,9 @@ test('one story: a link opens its message, whose timeline has the steps of the t
     await page.locator('a.row-link').click();
     link = /open=.*/.exec(page.url())?.[0] ?? '';
   });
-  await site.feed(lines.join(''), '--serial', 'T');
+  for (const count of [3, 4]) {
+    await site.feed(lines.slice(0, count).join(''), '--serial', 'T');
+  }
   const steps = await asFile('records', 'show', '2', '--serial', 'T');
   /* The message has newer lines by now, and the list no longer has it. */
   for (const list of ['q=from:nobody@partner.test', 'q=class:spam']) {
