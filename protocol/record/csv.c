@@ -37,37 +37,42 @@ static bool is_formula(struct slice text)
     return false;
 }
 
+/* How many bytes at the start of a text stay as they are, and begin no cell. */
+static size_t count_plain(const char *bytes, size_t size)
+{
+    size_t count = 0;
+    while (count < size && bytes[count] >= ' ' && bytes[count] <= '~' && bytes[count] != '"' &&
+           bytes[count] != ';') {
+        count++;
+    }
+    return count;
+}
+
 /* A spreadsheet that splits at semicolons or tabs does not see our quotes. For it a cell may also
  * begin after such a separator or a line break, and after the quotes that follow it. */
 bool csv_text(struct buffer *out, struct slice text, const char *end)
 {
     const char *bytes = text.data;
-    size_t copied = 0;
     bool may_begin_cell = true;
     bool done = buffer_try_append(out, "\"", 1);
     for (size_t i = 0; i < text.size && done; i++) {
         unsigned code;
+        const size_t control_size = slice_control_at(text, i, &code);
         char c = bytes[i];
-        const size_t control_size = c >= ' ' && c <= '~' ? 0 : slice_control_at(text, i, &code);
-        const bool is_control = control_size > 0 && c != '\t' && c != '\r' && c != '\n';
-        if (is_control || c == '"' ||
-            (may_begin_cell &&
-             is_formula((struct slice){.data = &bytes[i], .size = text.size - i}))) {
-            const char *mark = is_control ? "?" : c == '"' ? "\"" : "'";
-            done = buffer_try_append(out, &bytes[copied], i - copied) &&
-                   buffer_try_append(out, mark, 1);
-            copied = i;
-        }
-        if (is_control) {
+        if (control_size > 0 && c != '\t' && c != '\r' && c != '\n') {
             c = '?';
-            copied += control_size;
-            i = copied - 1;
+            i += control_size - 1;
+        } else if (may_begin_cell &&
+                   is_formula((struct slice){.data = &bytes[i], .size = text.size - i})) {
+            done = buffer_try_append(out, "'", 1);
         }
+        done = done && buffer_try_append(out, &c, 1) && (c != '"' || buffer_try_append(out, &c, 1));
         may_begin_cell =
             c == ';' || c == '\t' || c == '\r' || c == '\n' || (c == '"' && may_begin_cell);
+        const size_t plain = may_begin_cell ? 0 : count_plain(&bytes[i + 1], text.size - i - 1);
+        done = done && buffer_try_append(out, &bytes[i + 1], plain);
+        i += plain;
     }
-    done =
-        done && (copied == text.size || buffer_try_append(out, &bytes[copied], text.size - copied));
     return done && buffer_try_append(out, "\"", 1) && buffer_try_append(out, end, strlen(end));
 }
 

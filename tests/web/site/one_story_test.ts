@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
+import { until } from '../browser';
 import { cellsOf, countOf, mailIn, start } from './figures';
 import { site } from './site';
 
@@ -33,6 +34,10 @@ function column(file: string, title: string): string[] {
 const asFile = (...words: string[]) => site.musterHere(...words, '-o', 'csv');
 
 test('one story: a list and its files have the same words, in the same zone', async () => {
+  await until('the column EXPORT is at rest', async () => {
+    const { pending } = await site.call<{ pending: number }>('export.status');
+    return !pending;
+  });
   for (const [search, title] of [
     ['class:mail result:quarantined', 'SUBJECT'],
     ['class:web result:blocked', 'URL'],
@@ -111,7 +116,6 @@ test('one story: a link opens its message, whose timeline has the steps of the t
         assert.equal(told.filter(line => /rewritten as (MID )?2/i.test(line)).length, 1);
       }
       assert.match(shown.at(-1) ?? '', /^17 Dec/);
-      if (process.env.PIC) await page.screenshot({ path: '/tmp/story-timeline.png' });
     });
   }
 });
@@ -128,6 +132,5 @@ test('one story: a removed node is no member', async () => {
     await table.waitFor();
     assert.deepEqual(await table.locator('tbody b').allInnerTexts(), before);
     assert.doesNotMatch(await page.locator('body').innerText(), /unreachable|\d of \d (nodes|members)/i);
-    if (process.env.PIC) await page.screenshot({ path: '/tmp/story-members.png' });
   });
 });
