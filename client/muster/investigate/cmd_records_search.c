@@ -246,10 +246,9 @@ static int print_all(struct cli *cli, struct rpc_search *search)
         search->limit = RPC_LIST_MAX;
         exit_code = find_records(cli, search, &page);
         if (exit_code == 0) {
-            if (!continues && table == &table_of_mail && !cli_has(cli, "--limit") &&
-                finds_only_requests(cli, *search, &page)) {
-                table = &table_of_requests;
-            }
+            const bool is_open = !continues && table == &table_of_mail && !cli_has(cli, "--limit");
+            table =
+                is_open && finds_only_requests(cli, *search, &page) ? &table_of_requests : table;
             exit_code = record_print_csv(cli, table, page.records, !continues);
             continues = true;
         }

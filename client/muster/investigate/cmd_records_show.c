@@ -67,23 +67,31 @@ static struct slice join(struct cli *cli, struct slice left, const char *between
     return record_text(cli, "%.*s%s%.*s", SLICE_ARG(left), between, SLICE_ARG(right));
 }
 
+static struct slice tls_of(struct cli *cli, const struct rpc_step *step)
+{
+    struct slice text = {0};
+    for (size_t i = 0; i < step->tls.count; i++) {
+        struct slice name = step->tls.items[i];
+        if (slice_is(name, MESSAGE_WITHOUT_TLS)) {
+            name = slice_of("no TLS");
+        } else if (slice_is(name, RECORD_TLS_NOT_LOGGED)) {
+            name = slice_of("TLS not logged");
+        }
+        text = join(cli, text, " or ", name);
+    }
+    return text;
+}
+
 static struct slice why_of(struct cli *cli, const struct rpc_step *step)
 {
     const bool is_arrival = slice_is(step->what, "began") || slice_is(step->what, "seen");
     struct slice why = join(cli, step->peer, ": ", step->response);
-    struct slice tls = {0};
+    const struct slice tls = cli->terminal && !cli->csv ? tls_of(cli, step) : slice_of("");
     if (step->note.text.size > 0 && !slice_is(step->what, "moved")) {
         return step->note.text;
     }
     if (step->peer.size > 0 && step->response.size == 0) {
         why = join(cli, slice_of(is_arrival ? "from" : "to"), " ", why);
-    }
-    for (size_t i = 0; i < step->tls.count && cli->terminal && !cli->csv; i++) {
-        const struct slice name = step->tls.items[i];
-        tls = join(cli, tls, " or ",
-                   slice_is(name, MESSAGE_WITHOUT_TLS)     ? slice_of("no TLS")
-                   : slice_is(name, RECORD_TLS_NOT_LOGGED) ? slice_of("TLS not logged")
-                                                           : name);
     }
     return is_arrival || tls.size == 0
                ? join(cli, why, ", ", tls)
