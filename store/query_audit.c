@@ -8,16 +8,31 @@
 #include <sys/stat.h>
 
 #include "apply/audit.h"
+#include "base/actor.h"
 #include "base/text.h"
 #include "query_records.h"
 #include "store/store.h"
 #include "store_state.h"
 
-/* Root is stored as "uid 0", and shown and searched for as "root". */
+static bool has_part(struct slice text, struct slice part)
+{
+    for (size_t at = 0; at + part.size <= text.size; at++) {
+        if (slice_equal_caseless(slice_part(text, at, part.size), part)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_space(char byte)
+{
+    return byte == ' ';
+}
+
 static bool is_by(struct slice actor, struct slice wanted)
 {
-    return slice_contains(actor, wanted) ||
-           (slice_equal(wanted, slice_of("root")) && slice_equal(actor, slice_of("uid 0")));
+    wanted = slice_trim(wanted, is_space);
+    return wanted.size == 0 || has_part(actor, wanted) || has_part(actor_shown(actor), wanted);
 }
 
 static bool passes(const struct audit_filter *filter, const struct audit_view *line)

@@ -196,7 +196,12 @@ static void handle_call(const struct web_api *api, const struct web_request *req
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_CALL_NEEDS_POST());
     } else if (request->session.size == 0) {
         say_sign_in(answer, request);
-    } else if (method == RPC_METHOD_COUNT || !web_api_offers(method)) {
+    } else if (method == RPC_METHOD_COUNT) {
+        const struct slice name =
+            slice_cut(slice_of(request->path + strlen(CALL)), RPC_NAME_SIZE_MAX);
+        say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD,
+                  CODED_WEB_METHOD_UNKNOWN(slice_is_text(name) ? name : slice_of("?")));
+    } else if (!web_api_offers(method)) {
         say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD, CODED_WEB_METHOD_UNAVAILABLE());
     } else {
         call(api, request, method, answer);
@@ -462,6 +467,9 @@ static void handle_file(const struct web_request *request, struct web_answer *an
     static const char no_page[] =
         "muster-web runs, but was built without its page.\n"
         "Install npm (deploy/packages build) and build again with -DWEB_PAGE=ON.\n";
+    static const char not_in_manual[] =
+        "<!doctype html><html lang=en><title>Not found</title><main><h1>The manual has no such "
+        "page</h1><a href=/manual/index.html>Open its contents</a></main>";
     for (size_t i = 0; i < page_file_count; i++) {
         const struct page_file *file = &page_files[i];
         if (strcmp(file->path, request->path) == 0) {
@@ -476,6 +484,10 @@ static void handle_file(const struct web_request *request, struct web_answer *an
     if (page_file_count == 0 && strcmp(request->path, "/") == 0) {
         answer->status = HTTP_OK;
         buffer_append(&answer->body, no_page, sizeof no_page - 1);
+    } else if (slice_begins(slice_of(request->path), "/manual/")) {
+        answer->status = HTTP_NOT_FOUND;
+        answer->type = "text/html; charset=utf-8";
+        buffer_append(&answer->body, not_in_manual, sizeof not_in_manual - 1);
     } else {
         say_error(answer, HTTP_NOT_FOUND, RPC_NOT_FOUND, CODED_WEB_PAGE_UNKNOWN());
     }

@@ -230,6 +230,9 @@ static ssize_t read_stream(struct web_stream *base, char *out, size_t size)
         count = snprintf(out, size, ": beat\n\n");
         return count;
     }
+    if (!stream->begun) { /* Otherwise, what changed while nobody listened would follow as news. */
+        look_once(events);
+    }
     (void)pthread_mutex_lock(&events->lock);
     while (!events->stopping && stream->begun && stream->told == events->serial &&
            now_ms < beat_at_ms) {

@@ -32,6 +32,7 @@ const struct web_file_row web_files[WEB_FILE_COUNT] = {
     [WEB_FILE_REPORT] = {WEB_FILES_PATH "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
     [WEB_FILE_AFFECTED] = {WEB_FILES_PATH "report/affected.csv", "affected.csv", CSV_TYPE,
                            RPC_REPORT_AFFECTED},
+    [WEB_FILE_AUDIT] = {WEB_FILES_PATH "audit/audit.csv", "audit.csv", CSV_TYPE, RPC_AUDIT_LIST},
     [WEB_FILE_TRIAGE] = {WEB_FILES_PATH "report/triage.csv", "triage.csv", CSV_TYPE,
                          RPC_REPORT_TRIAGE},
     [WEB_FILE_CASE_CSV] = {WEB_FILES_PATH "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
@@ -46,7 +47,7 @@ static struct rpc_options options_of(const struct web_request *request)
     return options;
 }
 
-/* ---- Messages ---- */
+/* ---- Messages and the audit log ---- */
 
 /* The file is made while it is sent, a page at a time. */
 struct download {
@@ -56,6 +57,7 @@ struct download {
     /* Holds the params and the options. */
     struct arena arena;
     struct rpc_search search;
+    struct rpc_audit_query audit;
     const struct codec *table;
     struct csv_zone zone;
     bool has_more;
@@ -65,8 +67,27 @@ struct download {
     struct status status;
 };
 
+static struct status add_entries(struct download *download, struct connection_error *error)
+{
+    const struct connection_request request = {
+        .method = RPC_AUDIT_LIST, .params = &download->audit, .options = download->options};
+    struct arena arena = {0};
+    struct rpc_audit page = {0};
+    struct status status = web_node_call(download->node, &request, &arena, &page, error);
+    if (!failed(status) && !table_csv_audit(&download->text, page.lines, download->zone)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
+    }
+    *(download->audit.newest_first ? &download->audit.before : &download->audit.after) = page.next;
+    download->has_more = page.next != 0;
+    arena_release(&arena);
+    return status;
+}
+
 static struct status add_rows(struct download *download, struct connection_error *error)
 {
+    if (download->table == &table_of_audit) {
+        return add_entries(download, error);
+    }
     const struct connection_request request = {
         .method = RPC_RECORDS_SEARCH, .params = &download->search, .options = download->options};
     struct arena arena = {0};
@@ -147,27 +168,31 @@ static struct status begin_download(struct download *download, const struct web_
         failed(codec_keep(&rpc_options_codec, &download->options, &download->arena, &size))) {
         return fail(STATUS_NO_MEMORY, "write a file");
     }
+    const bool is_audit = download->table == &table_of_audit;
     struct status status =
-        json_params(&rpc_search_codec, params, &download->arena, &download->search);
+        is_audit ? json_params(&rpc_audit_query_codec, params, &download->arena, &download->audit)
+                 : json_params(&rpc_search_codec, params, &download->arena, &download->search);
     if (failed(status)) {
         return status;
     }
     download->search.limit = PAGE_ROWS;
     download->search.brief = true;
-    download->table = table_of_search(&download->search);
+    download->audit.limit = PAGE_ROWS;
+    download->table = is_audit ? &table_of_audit : table_of_search(&download->search);
     return csv_titles(&download->text, download->table) ? add_rows(download, error)
                                                         : fail(STATUS_NO_MEMORY, "write a file");
 }
 
 /* The first page is read here, so that a search that is refused gets its own status. */
-static struct status open_download(struct web_node *node, const struct web_request *request,
-                                   struct csv_zone zone, struct web_stream **out,
-                                   struct connection_error *error)
+static struct status open_download(struct web_node *node, enum web_file file,
+                                   const struct web_request *request, struct csv_zone zone,
+                                   struct web_stream **out, struct connection_error *error)
 {
     struct download *download = alloc_zeroed(1, sizeof *download);
     download->stream = (struct web_stream){.read = read_download, .close = close_download};
     download->node = node;
     download->zone = zone;
+    download->table = file == WEB_FILE_AUDIT ? &table_of_audit : NULL;
     struct status status = begin_download(download, request, error);
     if (failed(status)) {
         close_download(&download->stream);
@@ -354,7 +379,8 @@ struct status web_file_write(struct web_node *node, enum web_file file,
     }
     const struct csv_zone zone = {.offset_s = ((int64_t)(36 * HOUR_MS) - (int64_t)noon_ms) / 1000};
     switch (file) {
-    case WEB_FILE_MESSAGES: return open_download(node, request, zone, &answer->stream, error);
+    case WEB_FILE_AUDIT:
+    case WEB_FILE_MESSAGES: return open_download(node, file, request, zone, &answer->stream, error);
     case WEB_FILE_REPORT: return write_report(node, request, zone, &answer->body, error);
     case WEB_FILE_AFFECTED: return write_affected(node, request, &answer->body, error);
     case WEB_FILE_TRIAGE: return write_triage(node, request, &answer->body, error);

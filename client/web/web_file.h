@@ -15,6 +15,7 @@ enum web_file {
     WEB_FILE_MESSAGES, /* All that a search finds, newest first. */
     WEB_FILE_REPORT,
     WEB_FILE_AFFECTED,
+    WEB_FILE_AUDIT,
     WEB_FILE_TRIAGE, /* All its lists. The params may also be the body of a POST. */
     WEB_FILE_CASE_CSV,
     WEB_FILE_CASE_JSON,

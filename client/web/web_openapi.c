@@ -248,7 +248,8 @@ static json_t *file_path(struct description *description, const struct web_file_
     put(description, get, "parameters",
         json_pack("[{s:s,s:s,s:o}]", "name", "params", "in", "query", "content",
                   content_of(message_reference(description, params, true))));
-    if (row->method == RPC_RECORDS_SEARCH || row->method == RPC_REPORT_TOP) {
+    if (row->method == RPC_RECORDS_SEARCH || row->method == RPC_REPORT_TOP ||
+        row->method == RPC_AUDIT_LIST) {
         (void)json_array_append_new(json_object_get(get, "parameters"),
                                     json_pack("{s:s,s:s,s:{s:s}}", "name", "zone", "in", "query",
                                               "schema", "type", "string"));

@@ -117,7 +117,11 @@ static struct coded read_deed(const struct rpc_audit_line *line, struct arena *a
     struct coded_argument values[CODED_VALUES_MAX];
     uint64_t bits = 0;
     (void)snprintf(family, sizeof family, "did_%.*s", SLICE_ARG(line->command));
-    struct coded_draft deed = read_text(slice_of(family), line->target, arena, values);
+    char whole[RPC_TEXT_SIZE_MAX + sizeof ": " + RPC_NAME_SIZE_MAX];
+    (void)snprintf(whole, sizeof whole, "%.*s%s%.*s", SLICE_ARG(line->target),
+                   line->detail.size > 0 ? ": " : "", SLICE_ARG(line->detail));
+    struct coded_draft deed =
+        read_text(slice_of(family), arena_copy(arena, slice_of(whole)), arena, values);
     if (deed.code == NULL) {
         return (struct coded){0};
     }
@@ -129,13 +133,15 @@ static struct coded read_deed(const struct rpc_audit_line *line, struct arena *a
     return coded_make(arena, &deed);
 }
 
-/* muster writes the comment of a join. Any other is a user's, and stays text. */
-static struct coded read_comment(const struct rpc_audit_line *line, struct arena *arena)
+struct coded audit_join_comment(struct slice text, struct arena *arena)
 {
+    while (slice_begins(text, "[")) {
+        (void)slice_take_until(&text, " ");
+    }
     const struct slice family = slice_of("join_comment");
     struct coded_argument values[CODED_VALUES_MAX];
     struct coded_argument first_values[CODED_VALUES_MAX];
-    const struct coded_draft comment = read_text(family, line->comment, arena, values);
+    const struct coded_draft comment = read_text(family, text, arena, values);
     struct coded_draft first = {0};
     if (comment.code == NULL) {
         return (struct coded){0};
@@ -150,7 +156,8 @@ static struct coded read_comment(const struct rpc_audit_line *line, struct arena
 void audit_line_word(struct rpc_audit_line *line, struct arena *arena)
 {
     line->deed = read_deed(line, arena);
+    /* muster writes the comment of a join. Any other is a user's, and stays text. */
     if (slice_is(line->command, "member_admit") || slice_is(line->command, "join_refuse")) {
-        line->comment_coded = read_comment(line, arena);
+        line->comment_coded = audit_join_comment(line->comment, arena);
     }
 }

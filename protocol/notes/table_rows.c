@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/actor.h"
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
@@ -247,6 +248,30 @@ bool table_csv_rows(struct buffer *out, const struct codec *table, union list_of
         done = table_row_fill(&found.items[i], &arena, &row) && csv_row(out, table, &row, zone);
     }
     arena_release(&arena);
+    return done;
+}
+
+/* ---- The audit log ---- */
+
+#define LINE(name, member, kind) COLUMN(struct rpc_audit_line, name, member, kind)
+
+static const struct codec_field audit_columns[] = {
+    LINE("sequence", sequence, CODEC_U64), LINE("time_ms", at_ms, CODEC_U64),
+    LINE("who", actor, CODEC_TEXT),        LINE("origin", origin, CODEC_TEXT),
+    LINE("what", command, CODEC_TEXT),     LINE("target", target, CODEC_TEXT),
+    LINE("outcome", outcome, CODEC_TEXT),  LINE("comment", comment, CODEC_TEXT),
+    LINE("action", deed.text, CODEC_TEXT),
+};
+const struct codec table_of_audit = CODEC(struct rpc_audit_line, "entry", audit_columns);
+
+bool table_csv_audit(struct buffer *out, union list_of_rpc_audit_line lines, struct csv_zone zone)
+{
+    bool done = true;
+    for (size_t i = 0; i < lines.count && done; i++) {
+        struct rpc_audit_line line = lines.items[i];
+        line.actor = actor_shown(line.actor);
+        done = csv_row(out, &table_of_audit, &line, zone);
+    }
     return done;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/secret.h"
 #include "catalogue/setup.h"
+#include "join_obstacles.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/names.h"
@@ -325,6 +326,25 @@ void admission_message(const struct admission *admission, char *out, size_t out_
     (void)snprintf(out, out_size, "%.*s", SLICE_ARG(buffer_slice(&text)));
     buffer_release(&text);
     arena_release(&arena);
+}
+
+void admission_summary(const struct admission *admission, const struct join_obstacles *obstacles,
+                       char out[RPC_TEXT_SIZE_MAX + 1])
+{
+    struct buffer text = {0};
+    for (size_t i = 0; i < admission->count; i++) {
+        buffer_print(&text, "%s[%s]", i == 0 ? "" : " ", refusal_name(admission->reasons[i]));
+    }
+    if (admission->look.size > 0) {
+        buffer_print(&text, " %.*s", SLICE_ARG(admission->look));
+    }
+    for (size_t i = 0; i < obstacles->count && admission->count == 0; i++) {
+        buffer_print(&text, "%s%s %s", i == 0 ? "" : " ", obstacles->all[i].what,
+                     obstacles->all[i].remedy);
+    }
+    (void)snprintf(out, RPC_TEXT_SIZE_MAX + 1, "%.*s",
+                   SLICE_ARG(slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)));
+    buffer_release(&text);
 }
 
 void admission_refuse(const struct admission *admission, struct call *call)

@@ -10,10 +10,13 @@
  *                           node_exists, name_exists, serial_exists, members_full
  *   admission_of_room()     joiner_store_limit, joiner_disk, leader_disk
  *   admission_of_appliance()  seen_registered, appliance_unseen; after a look (server/appliance/survey.h).
- *                           These two are audited (struct join_refuse), and spare the cluster's registered appliance.
+ *                           These two spare the cluster's registered appliance.
  *   cloud_lookup()          cloud_lists_serial
  * On every member, in store/apply/apply_member.c:
  *   apply_member_admit()    the reasons that lie in the state again, because it may have changed. This answer is final.
+ *
+ * The leader records each refusal of a token's holder with the token and in the audit log (struct join_refuse). A node that
+ * refuses by itself tells the leader so, in a question that can only be a check.
  *
  * The sentence and the remedy for each name are in catalogue/refusals.txt. The joining node and the leader each report all
  * their reasons at once, except that a caller without a valid token learns nothing else.
@@ -41,6 +44,7 @@
 #define ADMISSION_REASONS_MAX 16
 
 struct call;
+struct join_obstacles;
 
 /* The disk of a node's data folder, in MiB. */
 struct admission_disk {
@@ -128,5 +132,10 @@ void admission_refuse(const struct admission *admission, struct call *call);
 
 /* The same as text; every set of reasons fits RPC_ERROR_SIZE_MAX. */
 void admission_message(const struct admission *admission, char *out, size_t out_size);
+
+/* For the audit log: "[name_exists] [seen_registered] the appliance esa1 is registered". Without a reason it has the
+ * obstacles and their remedies, and without those it is empty. */
+void admission_summary(const struct admission *admission, const struct join_obstacles *obstacles,
+                       char out[RPC_TEXT_SIZE_MAX + 1]);
 
 #endif

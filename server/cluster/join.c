@@ -8,6 +8,8 @@
  *
  *     IDLE ──cluster.join --check──► CHECKING ──► answered, IDLE; nothing is changed
  *
+ *     IDLE ──cluster.join, refused by this node──► CHECKING, which only tells the leader ──► refused, IDLE
+ *
  * ASKING and CHECKING have three steps: the leader names its peer address, this node connects to it (join_route.h),
  * and only then asks in earnest. A leader before 0.4.0 takes the first question for the last.
  *
@@ -69,6 +71,8 @@ struct joiner {
     struct join_obstacles obstacles; /* Among this node's addresses. */
     bool keep_records;
     char unchecked[RPC_UNCHECKED_SIZE_MAX + 1];
+    /* Why this node has given up, for the leader. Empty while it has not. */
+    char refusal[RPC_TEXT_SIZE_MAX + 1];
     struct tls_context *tls;
     struct ask *ask;
     struct join_route *route;
@@ -117,6 +121,7 @@ static void drop_connection(struct joiner *joiner)
     joiner->ask = NULL;
     joiner->route = NULL;
     joiner->leader[0] = '\0';
+    joiner->refusal[0] = '\0';
     secret_wipe(&joiner->token, sizeof joiner->token);
 }
 
@@ -349,6 +354,10 @@ static bool is_member(const struct joiner *joiner)
 static struct status compose(void *context, const uint8_t binding[32], struct buffer *out)
 {
     struct joiner *joiner = context;
+    if (joiner->refusal[0] != '\0') {
+        return join_request(joiner->daemon, &joiner->token, JOIN_REFUSED | JOIN_AS_RESET,
+                            slice_of(joiner->refusal), binding, out);
+    }
     const unsigned check = JOIN_CHECK | (is_member(joiner) ? JOIN_AS_RESET : 0U);
     const unsigned question = (joiner->state == JOINER_CHECKING ? check : 0U) |
                               (joiner->leader[0] == '\0' ? JOIN_ROUTE : 0U);
@@ -372,8 +381,40 @@ static struct status ask_leader(struct joiner *joiner, ask_done done)
     return ask_start(joiner->daemon->loop, joiner->tls, &question, &joiner->ask);
 }
 
+static void refuse_by_itself(struct joiner *joiner, struct call *call)
+{
+    if (joiner->own.count > 0) {
+        admission_refuse(&joiner->own, call);
+    } else {
+        join_obstacles_refuse(&joiner->obstacles, call);
+    }
+}
+
+/* The refusal stands, whatever the leader has answered, and even if none was reached. */
+static void on_told(void *context, struct status status, uint64_t error, struct slice result)
+{
+    struct joiner *joiner = context;
+    (void)status;
+    (void)error;
+    (void)result;
+    if (joiner->state == JOINER_ASKING) {
+        char message[RPC_ERROR_SIZE_MAX];
+        join_obstacles_message(&joiner->obstacles, message);
+        give_up(joiner, joiner->failure, RPC_REFUSED, slice_of(message));
+        return;
+    }
+    struct call *call = take_call(joiner);
+    become(joiner, JOINER_IDLE);
+    drop_connection(joiner);
+    refuse_by_itself(joiner, call);
+    call_release(call);
+}
+
 static ask_done last_step(const struct joiner *joiner)
 {
+    if (joiner->refusal[0] != '\0') {
+        return on_told;
+    }
     return joiner->state == JOINER_CHECKING ? on_checked : on_admitted;
 }
 
@@ -385,10 +426,8 @@ static void on_route_tried(void *context, struct status reason)
         join_obstacles_add_no_route(&joiner->obstacles, joiner->leader, reason);
     }
     if (failed(reason) && joiner->state == JOINER_ASKING) {
-        char message[RPC_ERROR_SIZE_MAX];
-        join_obstacles_message(&joiner->obstacles, message);
-        give_up(joiner, wrap(reason, "%s", joiner->leader), RPC_REFUSED, slice_of(message));
-        return;
+        joiner->failure = wrap(reason, "%s", joiner->leader);
+        admission_summary(&joiner->own, &joiner->obstacles, joiner->refusal);
     }
     const struct status status = ask_leader(joiner, last_step(joiner));
     if (failed(status)) {
@@ -443,7 +482,7 @@ static struct status ask_cluster(struct joiner *joiner)
         status = fail(STATUS_NO_MEMORY, "ask to join");
     }
     if (!failed(status)) {
-        status = ask_leader(joiner, on_leader_named);
+        status = ask_leader(joiner, joiner->refusal[0] != '\0' ? on_told : on_leader_named);
     }
     return status;
 }
@@ -506,8 +545,8 @@ static void begin_call(struct joiner *joiner, struct call *call, const struct rp
     (void)slice_to_text(join->unchecked, joiner->unchecked, sizeof joiner->unchecked);
     call_hold(call);
     call->deadline_at_ms = clock_monotonic_ms() + RPC_DEADLINE_MAX_MS;
-    call->changing = !join->check;
-    const struct status status = join->check ? begin_check(joiner) : begin_lock(joiner);
+    call->changing = !join->check && joiner->refusal[0] == '\0';
+    const struct status status = call->changing ? begin_lock(joiner) : begin_check(joiner);
     if (failed(status)) {
         joiner->call = NULL;
         drop_connection(joiner);
@@ -518,25 +557,30 @@ static void begin_call(struct joiner *joiner, struct call *call, const struct rp
 
 void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_join *in)
 {
-    struct status status = admission_of_self(joiner->daemon->store, &joiner->own);
+    struct admission own;
+    struct status status = admission_of_self(joiner->daemon->store, &own);
     if (joiner->daemon->identity.previous[0] != '\0') {
         /* Though its entries may not be here yet. */
-        admission_add(&joiner->own, REFUSAL_ALREADY_MEMBER);
+        admission_add(&own, REFUSAL_ALREADY_MEMBER);
         status = OK;
     } else if (saved_is_full(joiner->daemon->saved)) {
-        admission_add(&joiner->own, REFUSAL_SAVED_FULL);
+        admission_add(&own, REFUSAL_SAVED_FULL);
     }
-    if (!failed(status) && joiner->own.count > 0 && !in->check) {
-        admission_refuse(&joiner->own, call); /* Before any question is asked of anyone. */
-        return;
-    }
-    if (joiner->state != JOINER_IDLE) {
+    const bool is_refused = !failed(status) && own.count > 0 && !in->check;
+    if (joiner->state == JOINER_IDLE) {
+        joiner->own = own;
+    } else {
         status = fail_as(STATUS_BUSY, CODED_JOIN_RUNNING());
-    } else if (!failed(status) && !is_member(joiner) && !daemon_leads(joiner->daemon)) {
+    }
+    if (!failed(status) && !is_refused && !is_member(joiner) && !daemon_leads(joiner->daemon)) {
         status = daemon_no_leader(joiner->daemon);
     }
     if (!failed(status)) {
         status = join_token_parse(in->token, &joiner->token);
+    }
+    if (failed(status) && is_refused) {
+        admission_refuse(&own, call);
+        return;
     }
     if (failed(status)) {
         call_fail(call, status);
@@ -544,10 +588,8 @@ void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_joi
     }
     joiner->obstacles.count = 0;
     join_obstacles_of_self(&joiner->obstacles, &joiner->daemon->config, &joiner->token);
-    if (joiner->obstacles.count > 0 && !in->check) {
-        drop_connection(joiner);
-        join_obstacles_refuse(&joiner->obstacles, call);
-        return;
+    if (!in->check) {
+        admission_summary(&joiner->own, &joiner->obstacles, joiner->refusal);
     }
     begin_call(joiner, call, in);
 }

@@ -59,7 +59,7 @@ static struct status state_room(const struct config *config, struct rpc_admit *a
 }
 
 struct status join_request(struct daemon *daemon, const struct join_token *token, unsigned question,
-                           struct slice unchecked, const uint8_t binding[RPC_BINDING_SIZE],
+                           struct slice remark, const uint8_t binding[RPC_BINDING_SIZE],
                            struct buffer *out)
 {
     const struct config *config = &daemon->config;
@@ -75,9 +75,10 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     struct status status = x509_make_request(key, slice_of(config->name), &request);
     struct rpc_admit admit = {
         .token_id = slice_of(token_id),
-        .check = (question & JOIN_CHECK) != 0,
+        .check = (question & (JOIN_CHECK | JOIN_REFUSED)) != 0,
         .route = (question & JOIN_ROUTE) != 0,
-        .unchecked = unchecked,
+        .unchecked = (question & JOIN_REFUSED) == 0 ? remark : (struct slice){0},
+        .refusal = (question & JOIN_REFUSED) != 0 ? remark : (struct slice){0},
         .name = slice_of(config->name),
         .serial = slice_of(config->serial),
         .model = slice_of(config->model),

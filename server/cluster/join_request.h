@@ -18,12 +18,14 @@ enum join_question {
     JOIN_CHECK = 1,    /* Only list the obstacles. */
     JOIN_ROUTE = 2,    /* Only name the leader's peer address, if the leader knows this flag. */
     JOIN_AS_RESET = 4, /* Of a check: leave out the registration, which a reset ends. */
+    JOIN_REFUSED = 8,  /* A check that tells the leader why this node has given up. */
 };
 
 /* Append a whole cluster.admit request for the connection with this binding, with the statement about this
- * node signed by its key. It has the token's secret if the token names no members: wipe it. */
+ * node signed by its key. It has the token's secret if the token names no members: wipe it. `remark` is the
+ * refusal with JOIN_REFUSED, and otherwise the administrator's reason for --unchecked. */
 MUST_USE struct status join_request(struct daemon *daemon, const struct join_token *token,
-                                    unsigned question, struct slice unchecked,
+                                    unsigned question, struct slice remark,
                                     const uint8_t binding[RPC_BINDING_SIZE], struct buffer *out);
 
 /* The identity that follows from the admission: everything but its lineage. STATUS_INVALID when the

@@ -28,6 +28,7 @@
 #include "node/issue.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "protocol/answer_words.h"
 #include "store/command.h"
 
 #define TOKEN_TTL_DEFAULT_S 3600
@@ -172,6 +173,10 @@ struct status handle_token_list(struct call *call, const struct rpc_empty *in)
             .used_by = all[i].used_by,
             .for_name = all[i].for_name,
             .created_by = all[i].created_by,
+            .refused_at_ms = all[i].refused_at_ms,
+            .refused_name = all[i].refused_name,
+            .refusal = all[i].refusal,
+            .refusal_coded = audit_join_comment(all[i].refusal, &call->arena),
         };
     }
     const struct rpc_tokens view = {
@@ -202,7 +207,8 @@ struct admit_state {
     struct admission_look look;
     struct join_obstacles obstacles;
     union list_of_registration_leftover leftovers;
-    bool surveys_all; /* The joiner knows of a registered appliance. */
+    struct status failure; /* Of the joiner's statement. */
+    bool surveys_all;      /* The joiner knows of a registered appliance. */
 };
 
 static struct status verify_statement(struct call *call, struct admit_state *state)
@@ -358,30 +364,59 @@ static struct status certify_and_propose(struct call *call, struct admit_state *
     return status;
 }
 
+static void answer_refusal(struct call *call)
+{
+    const struct admit_state *state = call->state;
+    if (failed(state->failure)) {
+        call_fail(call, state->failure);
+    } else if (state->admission.count > 0) {
+        admission_refuse(&state->admission, call);
+    } else if (state->obstacles.count > 0) {
+        join_obstacles_refuse(&state->obstacles, call);
+    } else {
+        call_error(call, RPC_REFUSED, state->admit.refusal);
+    }
+}
+
 static void on_refusal_recorded(void *argument, struct status status, struct apply_outcome outcome)
 {
     struct call *call = argument;
-    const struct admit_state *state = call->state;
     (void)status; /* The join is refused, even if the audit could not be written. */
     (void)outcome;
     if (!call->answered) {
-        admission_refuse(&state->admission, call);
+        answer_refusal(call);
     }
     call_release(call);
 }
 
-static void refuse_join(struct call *call, const struct admit_state *state)
+/* The same refusal again needs no entry in the log, once the audit has stopped counting. */
+static bool is_news(struct call *call, struct slice token_id, struct slice refusal)
 {
+    struct join_token_view token;
+    return !failed(store_join_token(call->daemon->store, &call->arena, token_id, &token)) &&
+           (token.refusal_count < STORE_JOIN_REFUSALS_MAX ||
+            (token.refusal.size > 0 && !slice_equal(token.refusal, refusal)));
+}
+
+/* Only for a caller who has shown that it holds the token. */
+static void refuse_join(struct call *call)
+{
+    const struct admit_state *state = call->state;
+    char summary[RPC_TEXT_SIZE_MAX + 1];
+    admission_summary(&state->admission, &state->obstacles, summary);
+    const struct slice refusal = failed(state->failure) ? slice_of(state->failure.message)
+                                 : summary[0] != '\0'   ? slice_of(summary)
+                                                        : state->admit.refusal;
     const struct command command = {
         .type = COMMAND_JOIN_REFUSE,
-        .stamp.comment = state->admission.look,
+        .stamp.comment = slice_cut(refusal, STORE_TEXT_SIZE_MAX),
         .body.join_refuse = {state->admit.token_id, state->admit.name},
     };
-    if (state->admission.look.size > 0 &&
+    if (is_news(call, state->admit.token_id, command.stamp.comment) &&
         !failed(daemon_propose(call->daemon, &command, on_refusal_recorded, call))) {
         call_hold(call);
     } else {
-        admission_refuse(&state->admission, call);
+        answer_refusal(call);
     }
 }
 
@@ -409,10 +444,8 @@ static void on_looked_up(void *argument, enum cloud_check answer, struct status 
     }
     if (state->admit.check) {
         call_fail_if(call, reply_admitted(call, false));
-    } else if (state->admission.count > 0) {
-        refuse_join(call, state);
-    } else if (state->obstacles.count > 0) {
-        join_obstacles_refuse(&state->obstacles, call);
+    } else if (state->admission.count > 0 || state->obstacles.count > 0) {
+        refuse_join(call);
     } else {
         call_fail_if(call, certify_and_propose(call, state));
     }
@@ -487,8 +520,14 @@ struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in
                                   .size = sizeof call->caller.binding};
     enum refusal reason =
         admission_of_token(call->daemon->store, &state->admit, binding, clock_now_ms());
-    if (reason != REFUSAL_NONE) {
+    const bool is_trial = in->check && in->refusal.size == 0;
+    if (reason == REFUSAL_TOKEN_UNKNOWN || (reason != REFUSAL_NONE && is_trial)) {
         return call_refuse(call, reason);
+    }
+    if (reason != REFUSAL_NONE || in->refusal.size > 0) {
+        admission_add(&state->admission, reason);
+        refuse_join(call);
+        return OK;
     }
     if (state->admit.route) {
         struct rpc_admitted route = {.peer_address = slice_of(call->daemon->config.peer_address)};
@@ -496,6 +535,11 @@ struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in
         return failed(status) ? status : call_reply(call, &route);
     }
     struct status status = verify_statement(call, state);
+    if (failed(status) && !is_trial) {
+        state->failure = status;
+        refuse_join(call);
+        return OK;
+    }
     if (!failed(status)) {
         status = store_leftovers_unpack(in->leftovers, &call->arena, &state->leftovers);
     }

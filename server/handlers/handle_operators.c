@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/actor.h"
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
@@ -142,6 +143,11 @@ struct status handle_operator_add(struct call *call, const struct rpc_operator_a
     struct status status = check_added(in, &role);
     if (!failed(status)) {
         status = check_replaced(call, in, role, &added->replaced);
+    }
+    struct operator_view known;
+    if (!failed(status) && actor_is_reserved(in->name) &&
+        failed(store_operator(call->daemon->store, &call->arena, in->name, &known))) {
+        status = fail_as(STATUS_INVALID, CODED_USER_NAME_RESERVED(in->name));
     }
     if (!failed(status) && in->web.size > 0) {
         return add_web_operator(call, in, role, added->replaced);
@@ -308,6 +314,7 @@ struct status handle_audit_list(struct call *call, const struct rpc_audit_query 
             .target = all[i].target,
             .outcome = all[i].outcome,
             .comment = all[i].comment,
+            .detail = all[i].detail,
             .hash = hex_text(call, (struct slice){.data = all[i].hash, .size = STORE_HASH_SIZE}),
         };
         audit_line_word(&rows[i], &call->arena);

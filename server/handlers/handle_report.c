@@ -10,6 +10,7 @@
 #include "cases/case_view.h"
 #include "catalogue/message_parts.h"
 #include "catalogue/requests.h"
+#include "catalogue/search_notes.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -377,9 +378,30 @@ static struct status plan_top(struct job *job, const struct rpc_top_query *asked
     return status;
 }
 
+/* A list ends where an answer is full. */
+static void fit_top(struct rpc_top *top, struct arena *arena)
+{
+    const size_t names_size = 160; /* A row without its value and label, at most. */
+    size_t left = (size_t)RPC_FRAME_SIZE_MAX / 16 * 15;
+    size_t count = 0;
+    for (; count < top->values.count; count++) {
+        const struct rpc_top_value *row = &top->values.items[count];
+        const size_t size = names_size + row->value.size + row->label.size;
+        if (size > left) {
+            break;
+        }
+        left -= size;
+    }
+    if (count < top->values.count || count == RPC_TOP_MAX) {
+        top->values.count = count;
+        note_list_add(&top->freshness.notes, arena, CODED_TOP_CUT(count));
+    }
+}
+
 static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
+    fit_top(&job->view.top, &job->report.arena);
     report_share_add(&job->report, &job->plan, job->ranking.key, &job->view.top);
     note_copies(job);
     job->is_empty = job->view.top.values.count == 0 && finds_nothing(job);

@@ -22,7 +22,7 @@ struct apply {
     uint64_t index; /* Of the log entry. */
     uint64_t outbox_max;
     uint32_t value;     /* For the outcome. */
-    bool is_repetition; /* The command changed nothing, and gets no line in the audit. */
+    bool is_repetition; /* The command did nothing new, and gets no line in the audit. */
 };
 
 /* Apply one command; a failure is latched in the transaction. */

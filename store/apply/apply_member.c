@@ -196,8 +196,14 @@ enum refusal apply_join_refuse(struct apply *apply, const struct join_refuse *re
         return REFUSAL_TOKEN_UNKNOWN;
     }
     apply->is_repetition = token.refusal_count >= STORE_JOIN_REFUSALS_MAX;
-    if (!apply->is_repetition) {
-        token.refusal_count++;
+    const bool keeps_reason = cluster_has_level(apply->txn, JOIN_REFUSAL_LEVEL);
+    if (keeps_reason) {
+        token.refused_at_ms = apply->stamp->at_ms;
+        token.refused_name = refuse->name;
+        token.refusal = apply->stamp->comment;
+    }
+    if (!apply->is_repetition || keeps_reason) {
+        token.refusal_count += !apply->is_repetition;
         row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_view_codec, &token);
     }
     return REFUSAL_NONE;

@@ -24,6 +24,7 @@
 #define AUDIT_SOURCE_MAX 140
 
 #define MAILBOX_USER_LEVEL 7 /* From this level on, the audit says whose mailbox is collected. */
+#define DETAIL_LEVEL 9       /* From this level on, a line has its `detail`. */
 #define FAILURES_LEVEL 2     /* The cluster's level from which on the audit says "failed". */
 
 static const struct codec_field audit_fields[] = {
@@ -37,6 +38,7 @@ static const struct codec_field audit_fields[] = {
     CODEC_FIELD(struct audit_view, 8, outcome, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct audit_view, 9, comment, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct audit_view, 10, evidence, CODEC_BYTES, STORE_PEM_SIZE_MAX),
+    CODEC_OPTIONAL(struct audit_view, 11, detail, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 static const struct codec audit_codec = CODEC(struct audit_view, "audit", audit_fields);
 
@@ -90,17 +92,25 @@ static void print_export_pause(struct txn *txn, const struct command *command,
     print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
 }
 
+static struct slice role_word(uint64_t role)
+{
+    static const char *const words[] = {[ROLE_VIEWER] = "viewer",
+                                        [ROLE_OPERATOR] = "operator",
+                                        [ROLE_ADMIN] = "admin",
+                                        [ROLE_FEED] = "feed",
+                                        [ROLE_HELPDESK] = "helpdesk"};
+    return slice_of(role < COUNT(words) && words[role] != NULL ? words[role] : "");
+}
+
 static void print_operator_role(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {
-    static const char *const notes[] = {[ROLE_VIEWER] = " to viewer",
-                                        [ROLE_OPERATOR] = " to operator",
-                                        [ROLE_ADMIN] = " to admin",
-                                        [ROLE_HELPDESK] = " to helpdesk"};
     const struct operator_role *change = &command->body.operator_role;
-    const char *note = change->role < COUNT(notes) ? notes[change->role] : NULL;
+    /* Nobody becomes a feed, and every release writes that attempt without the role. */
+    const struct slice role = role_word(change->role == ROLE_FEED ? ROLE_NONE : change->role);
     (void)txn;
-    print_text(out, change->name, note != NULL ? note : "");
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s%s%.*s", SLICE_ARG(change->name),
+                   role.size > 0 ? " to " : "", SLICE_ARG(role));
 }
 
 static void print_factor_require(struct txn *txn, const struct command *command,
@@ -649,6 +659,24 @@ static const char *outcome_of(struct txn *txn, const struct command *command, en
                : refusal_name(refusal);
 }
 
+static struct slice detail_of(struct txn *txn, const struct command *command)
+{
+    struct slice detail = {0};
+    struct join_token_view token;
+    if (command->type == COMMAND_OPERATOR_PUT) {
+        detail = role_word(command->body.operator_put.role);
+    } else if (command->type == COMMAND_API_TOKEN_CREATE) {
+        detail = role_word(command->body.api_token_create.role);
+    } else if (command->type == COMMAND_JOIN_TOKEN_CREATE) {
+        detail = command->body.join_token_create.for_name;
+    } else if (command->type == COMMAND_JOIN_TOKEN_REVOKE &&
+               row_get(txn, TABLE_JOIN_TOKEN, command->body.join_token_revoke.token_id,
+                       &join_token_view_codec, &token)) {
+        detail = token.for_name;
+    }
+    return detail.size > 0 && cluster_has_level(txn, DETAIL_LEVEL) ? detail : (struct slice){0};
+}
+
 void audit_write(struct txn *txn, uint64_t index, const struct command *command,
                  const char target[AUDIT_TARGET_SIZE], enum refusal refusal)
 {
@@ -665,6 +693,7 @@ void audit_write(struct txn *txn, uint64_t index, const struct command *command,
         .target = slice_of(target),
         .outcome = slice_of(outcome_of(txn, command, refusal)),
         .comment = command->stamp.comment,
+        .detail = detail_of(txn, command),
         .evidence = command->type == COMMAND_MEMBER_ADMIT ? command->body.member_admit.statement
                                                           : (struct slice){0},
     };

@@ -146,6 +146,17 @@ class Stage:
         node.start_alone()
         node.muster("cluster", "join", "--token-file", "-", "--yes", secret=token)
 
+    def join_registered(self, name: str, token: str) -> str:
+        """The refusal that a node gets whose own registration is recorded."""
+        node = Node(self.world, name, self.cluster.cloud, **STEADY)
+        node.start_alone()
+        node.muster("registration", "enable", "AMERICAS", "--through", "appliance")
+        node.call("registration.register", {"appliance": node.serial})
+        refusal = node.muster("cluster", "join", "--token-file", "-", "--yes", secret=token, expect=3)
+        assert node.status()["standing"] == "standalone"
+        node.stop()
+        return refusal
+
     def back_up(self) -> str:
         path = f"{self.folder}/backup-{time.monotonic_ns()}"
         self.node.muster("cluster", "recovery-key", f"{path}.key")

@@ -65,14 +65,14 @@ def test_shares(comparison: Comparison, search: str, base: str, matching: str) -
     true = list(map(tuple, comparison.truth.execute(f"""
         SELECT value, {emails(matching)} AS messages, {emails()}
         FROM records JOIN (SELECT record, value FROM facts WHERE kind = 'sender_domain') ON record = id
-        WHERE {MAIL} AND {base} GROUP BY value HAVING messages > 0 ORDER BY messages DESC, value LIMIT 100""")))
+        WHERE {MAIL} AND {base} GROUP BY value HAVING messages > 0 ORDER BY messages DESC, value""")))
     check(true, "the site has such mail")
     words = ("muster", "report", "top", "sender_domain", search, "--since=60d")
     top = json.loads(site.run(*words, "-o", "json"))
     params = {"kind": "sender_domain", "from": top["from"], "until": top["until"],
               "search": {"key": "query", "value": search}}
     download = site.page.ask("GET", "/api/v1/file/report/top.csv?params=" + urllib.parse.quote(json.dumps(params)))[2]
-    for rows, count in ((top["values"], 10), (csv_cells(site.run(*words, "-o", "csv")), 100),
+    for rows, count in ((top["values"], 10), (csv_cells(site.run(*words, "-o", "csv")), len(true)),
                         (csv_cells(download.partition('"NOTE')[0]), 10)):
         check_equal(search, [(row["value"], int(row["messages"]), int(row["total"])) for row in rows], true[:count])
     _, messages, total = true[0]

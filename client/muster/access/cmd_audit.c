@@ -12,6 +12,7 @@
 #include "protocol/answer_words.h"
 #include "protocol/csv.h"
 #include "protocol/methods.h"
+#include "protocol/table_rows.h"
 
 #define AUDIT_LIMIT_DEFAULT 100
 
@@ -41,7 +42,6 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
     return 0;
 }
 
-/* CSV has command and target as they are stored; the screen has a sentence for the target. */
 static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool continues)
 {
     static const struct column screen[] = {
@@ -50,15 +50,14 @@ static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool
         {"COMMAND", "command", COLUMN_TEXT},   {"ACTION", "target", COLUMN_TEXT},
         {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
     };
-    static const struct column csv[] = {
-        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
-        {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
-        {"WHAT", "command", COLUMN_TEXT},      {"TARGET", "target", COLUMN_TEXT},
-        {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
-    };
-    _Static_assert(sizeof screen == sizeof csv, "both have as many columns");
+    if (cli->csv) {
+        struct buffer text = {0};
+        return output_text(cli, &text,
+                           (continues || csv_titles(&text, &table_of_audit)) &&
+                               table_csv_audit(&text, *lines, (struct csv_zone){.is_local = true}));
+    }
     struct rpc_audit_line *rows = lines->items;
-    for (size_t i = 0; i < lines->count && !cli->csv; i++) {
+    for (size_t i = 0; i < lines->count; i++) {
         char refused[sizeof "refused []" + RPC_TEXT_SIZE_MAX];
         if (rows[i].deed.text.size > 0) {
             rows[i].target = rows[i].deed.text;
@@ -68,10 +67,7 @@ static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool
             rows[i].outcome = arena_copy(&cli->arena, slice_of(refused));
         }
     }
-    if (continues) {
-        return output_csv_rows(&rpc_audit_line_codec, &lines->any, csv, COUNT(csv));
-    }
-    return output_list(cli, &rpc_audit_line_codec, &lines->any, cli->csv ? csv : screen, COUNT(csv),
+    return output_list(cli, &rpc_audit_line_codec, &lines->any, screen, COUNT(screen),
                        "No matching entries in the audit log.");
 }
 

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/actor.h"
 #include "base/array.h"
 #include "base/text.h"
 
@@ -16,7 +17,6 @@ static const struct {
     const char *shown;
 } values[] = {
     {"disposition", "partial", "partly delivered"},
-    {"actor", "no certificate", "joining node"},
     {"check", "part", "service"},
     {"heard", "never", "none since election"},
     {"state", "idle", "running (idle)"},
@@ -44,22 +44,6 @@ static const struct {
     {"disposition", "OUTCOME", "RESULT"},
 };
 
-/* A user named root or muster keeps the prefix, to be told apart. */
-static struct slice actor_name(struct slice actor)
-{
-    static const char prefix[] = "operator ";
-    const size_t size = sizeof prefix - 1;
-    if (slice_equal(actor, slice_of("uid 0"))) {
-        return slice_of("root");
-    }
-    if (actor.size <= size || memcmp(actor.data, prefix, size) != 0) {
-        return actor;
-    }
-    const struct slice name = {.data = (const char *)actor.data + size, .size = actor.size - size};
-    bool reserved = slice_equal(name, slice_of("root")) || slice_equal(name, slice_of("muster"));
-    return reserved ? actor : name;
-}
-
 struct slice terms_on_screen(const char *field, struct slice value)
 {
     for (size_t i = 0; i < COUNT(values); i++) {
@@ -70,7 +54,7 @@ struct slice terms_on_screen(const char *field, struct slice value)
     bool is_actor = strcmp(field, "actor") == 0 || strcmp(field, "by") == 0 ||
                     strcmp(field, "created_by") == 0 || strcmp(field, "confirmed_by") == 0 ||
                     strcmp(field, "done_by") == 0;
-    return is_actor ? actor_name(value) : value;
+    return is_actor ? actor_shown(value) : value;
 }
 
 const char *terms_csv_title(const char *title, const char *field)

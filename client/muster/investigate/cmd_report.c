@@ -485,8 +485,9 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     cli->argument_count--;
     memmove(cli->arguments, cli->arguments + 1, cli->argument_count * sizeof *cli->arguments);
     cli->arguments[cli->argument_count] = NULL;
+    query.limit = RPC_TOP_MAX;
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms) ||
-        !cli_number(cli, "--limit", cli->csv ? RPC_TOP_MAX : 0, &query.limit)) {
+        (!cmd_wants_all(cli) && !cli_number(cli, "--limit", 0, &query.limit))) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit > RPC_TOP_MAX) {
@@ -509,11 +510,7 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     name_default_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
         (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
-                      "There may be more: --limit %d\n", RPC_TOP_MAX);
-    } else if (!cli_has(cli, "--limit") && top.values.count == RPC_TOP_MAX) {
-        (void)fprintf(stderr,
-                      "note: a top list ends after %d rows. For others, narrow the search.\n",
-                      RPC_TOP_MAX);
+                      "There may be more: --limit all\n");
     }
     return exit_code;
 }
@@ -542,8 +539,8 @@ static int run_report_web(struct cli *cli)
 }
 
 #define TOP_OPTIONS                                                                                \
-    CLI_SEARCH_OPTIONS, CLI_OPTION("--limit", "COUNT",                                             \
-                                   "Number of rows (default 10; at most 100, as in a CSV file)")
+    CLI_SEARCH_OPTIONS,                                                                            \
+        CLI_OPTION("--limit", "COUNT", "Number of rows (default 10; all in a CSV file)")
 
 const struct cli_command report_commands[] = {
     {

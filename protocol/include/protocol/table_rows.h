@@ -48,6 +48,10 @@ bool table_csv_rows(struct buffer *out, const struct codec *table, union list_of
 bool table_csv_top(struct buffer *out, const struct rpc_top_query *query, const struct rpc_top *top,
                    struct csv_zone zone);
 
+/* The audit log as a CSV file: its table, and rows without titles. False when memory runs out. */
+extern const struct codec table_of_audit;
+bool table_csv_audit(struct buffer *out, union list_of_rpc_audit_line lines, struct csv_zone zone);
+
 /* An `outcome` or a step's `what` in English: "partly delivered" for `partial`. */
 struct slice table_outcome_text(struct slice outcome);
 

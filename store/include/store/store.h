@@ -628,6 +628,8 @@ struct audit_view {
     struct slice comment;
     struct slice evidence;         /* member_admit: the joiner's signed statement. */
     uint8_t hash[STORE_HASH_SIZE]; /* SHA-256 over the line before's hash and this line. */
+    /* The role of a new user or API token, or the node of a join token. */
+    struct slice detail;
 };
 
 MUST_USE struct status store_audit(struct store *store, struct arena *arena,
@@ -643,7 +645,7 @@ struct audit_filter {
     uint64_t before_sequence; /* from below this one; 0: from the newest. */
     uint64_t since_ms;        /* Not before. */
     uint64_t until_ms;        /* Before; 0: no end. */
-    struct slice actor;       /* A part of it. */
+    struct slice actor;       /* A part of it, as stored or shown, in any case. */
     struct slice command;     /* All of its name. */
 };
 

@@ -46,7 +46,8 @@ def filters(cluster):
     check("tried to " in text and "deregister" in text, f"a refusal without a target: {text}")
     text = leader.muster("audit", "list", "-o", "csv")
     check('"nope","credential_unknown"' in text, f"a refusal in CSV: {text}")
-    check("WHAT,TARGET" in text and '"export_pause","pause"' in text and '"uid ' in text, f"CSV is as stored: {text}")
+    check("WHAT,TARGET" in text and '"export_pause","pause"' in text and '"paused the export"' in text, text)
+    check(('"root"' if os.getuid() == 0 else '"uid ') in text, f"CSV names people as the screen does: {text}")
     text = leader.muster("audit", "list", "--actor", "root")
     check((" root " in text) == (os.getuid() == 0), f"uid 0 is shown and found as root: {text}")
     check(not listed(leader, "--actor", "nobody")["lines"], "lines of nobody")
@@ -68,6 +69,9 @@ def who(cluster, world):
     check([line["origin"] for line in lines] == [f"local on {name}" for name in (leader.name, leader.name, node.name)],
           f"from where: {lines}")
     leader.muster("user", "add", "vera", "viewer", "--directory", world.directory)
+    check("the user vera with the role viewer" in leader.muster("audit", "list"), "the role of a new user")
+    check("another name" in leader.muster("user", "add", "root", "viewer", "--directory", world.directory, expect=USAGE),
+          "a user named root")
     files = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
     before = verified(leader)["lines"]
     for _ in range(2):

@@ -167,6 +167,12 @@ def test_one_refusal_names_every_reason(site: Forging) -> None:
                  "with this serial number", "muster registration deregister", "token create --for NAME",
                  "cluster remove NODE --force"):
         site.refused("everything at once", admit, REFUSED, word)
+    reasons = "[token_for_other] [registered] [name_exists] [serial_exists]"
+    site.refused("a stranger", {**admit, "secret": bytes(32), "check": True, "refusal": "x"}, REFUSED, NO_TOKEN)
+    check_equal("the token's refusal", [one.get("refusal") for one in site.cluster.call("cluster.token.list")["tokens"]
+                                        if one["token_id"] == admit["token_id"]], [reasons])
+    lines = site.cluster.call("audit.list", {"method": "join_refuse"})["lines"]
+    check_equal("the audit has the first three", [one["comment"] for one in lines], [reasons] * 3)
 
 
 def test_it_admits_a_registration(site: Forging) -> None:

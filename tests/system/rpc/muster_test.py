@@ -360,9 +360,9 @@ def test_reports_follow_the_local_clock(c: Checker) -> None:
                 datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
     rows = [{"value": f"192.0.2.{host}", "label": "", "messages": 1, "threats": 0, "delivered": 0, "blocked": 0,
              "last_seen_ms": 1} for host in range(10)]
-    c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit 100"],
+    c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit all"],
           answers={"report.top": {"values": rows, "exact": True, "freshness": FRESH}})
-    c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])
+    c.run("too many rows", ["report", "top", "ip", "--limit", "5001"], code=2, err=["--limit must be at most 5000"])
     c.run("a search that finds no mail", ["report", "flow", "class:generated"],
           err=["no mail matches in this period", "add class:generated"],
           answers={"report.flow": {"steps": [], "appliances": [], "begins_ms": 0, "searched": True,

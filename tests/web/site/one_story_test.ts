@@ -134,3 +134,50 @@ test('one story: a removed node is no member', async () => {
     assert.doesNotMatch(await page.locator('body').innerText(), /unreachable|\d of \d (nodes|members)/i);
   });
 });
+
+test('one story: a refused join is shown where it is awaited, and in the audit log', async () => {
+  await site.willChange();
+  const reason = 'The appliance is registered with Cisco XDR on its own.';
+  await site.visit({ at: 'system' }, async page => {
+    await page.getByRole('button', { name: 'Add a node' }).click();
+    await page.getByLabel('Node name').fill('mx4');
+    await page.getByRole('button', { name: 'Create join command' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('Waiting for mx4').waitFor();
+    const [, token = '', end] = (await dialog.locator('code').first().innerText()).split('\n');
+    assert.equal(end, 'END');
+    assert.match(await site.joinRegistered('mx4', token), /\[registered\]/);
+    await dialog.getByText('The join of mx4 was refused.').waitFor();
+    await dialog.getByText(reason).waitFor();
+    await dialog.getByText('On mx4, run: muster registration deregister.').waitFor();
+    //SHOT
+  });
+  await site.call('operator.add', { name: 'boss', role: 'admin', web: 'a long enough password' });
+  await site.visit({ at: 'audit' }, async page => {
+    const file = await exported(page);
+    assert.equal(file, await asFile('audit', 'list', '--since', '7d'));
+    assert.doesNotMatch(column(file, 'WHO').join(), /operator |uid 0/);
+    assert.match(await page.locator('tbody tr').first().innerText(), /boss/);
+    await page.getByText(/the user boss with the role admin/).waitFor();
+    await page.getByText(/created the join token \w+ for mx4/).waitFor();
+    await page.getByRole('row', { name: 'refused the join of mx4' }).getByText(reason).waitFor();
+    //AUDIT
+    await page.getByRole('searchbox', { name: 'Who' }).fill('Admin ');
+    await page.keyboard.press('Enter');
+    await page.getByText('refused the join of').waitFor({ state: 'detached' });
+    await page.getByText(/created the join token \w+ for mx4/).waitFor();
+  });
+});
+
+test('one story: fewer voters need a confirmation, and a lost sign-out is told', async () => {
+  await site.visit({ at: 'system' }, async page => {
+    await page.getByRole('button', { name: /^Voters/ }).click();
+    await page.getByRole('menuitemradio', { name: '1' }).click();
+    await page.getByRole('dialog', { name: 'Reduce the voters to 1?' }).getByRole('button', { name: 'Cancel' }).click();
+    assert.deepEqual(site.calls('cluster.set'), []);
+    await page.route('**/api/v1/session', route => route.fulfill({ status: 503, json: {} }));
+    await page.locator('.top [aria-haspopup=menu]').last().click();
+    await page.getByRole('menuitem', { name: 'Sign out' }).click();
+    await page.getByText('You are still signed in').waitFor();
+  });
+});

@@ -100,6 +100,7 @@ class Site {
   /* The browser's clock stays behind. */
   passTime = (seconds: number) => this.send<null>('pass_time', seconds);
   /* Starts another node. A name serves once in a run. */
+  joinRegistered = (name: string, token: string) => this.send<string>('join_registered', name, token);
   join = (name: string, token: string) => this.send<null>('join', name, token);
   backUp = () => this.send<string>('back_up');
   saveNights = () => this.send<[string, string]>('save_nights');

@@ -80,6 +80,8 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
   const [region, setRegion] = useState<string>(regionOf(edited?.region) ?? registered ?? 'AMERICAS');
   const [consent, setConsent] = useState<'not asked' | 'asked' | 'given'>('not asked');
   const replaced = all.find(client => client.name === name);
+  /* The name whose client may be replaced: by consent, or because this dialog has just saved it. */
+  const [mayReplace, setMayReplace] = useState('');
   const portal = portalOf(region as Region);
 
   const authenticate = async () => {
@@ -93,6 +95,7 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
       setConsent('asked');
       throw new CallError(code.refused, t('other_organisation'), t('other_organisation_about'));
     }
+    setMayReplace(name);
     const client = await call('credentials.verify', { name });
     await refreshClients();
     if (!client.verified) {
@@ -122,12 +125,19 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
       foot={t('login_sealed')}
       ok={t('authenticate')}
       does="credentials.add"
+      off={Boolean(named && replaced) && mayReplace !== name && t('replace_client_first')}
       onOk={authenticate}
       onClose={onClose}
     >
       {named && <Field name={t('name')} value={name} onValue={setName} required maxLength={64} />}
       {replaced?.selected && replaced.verified && (
         <p>{t('login_replaces', { name, features: featureWords(featuresOf(replaced)) })}</p>
+      )}
+      {named && replaced && (
+        <label class="tick">
+          <input type="checkbox" checked={mayReplace === name} onChange={() => setMayReplace(mayReplace === name ? '' : name)} />
+          {t('replace_client', { name })}
+        </label>
       )}
       <Field name={t('client_id')} value={id} onValue={setId} class="mono" required spellcheck={false} autofocus />
       <Field

@@ -5,9 +5,10 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { signal } from '@preact/signals';
-import { call } from '../wire/call';
+import { CallError, call } from '../wire/call';
 import { session } from '../wire/session';
-import type { Case } from '../wire/types';
+import { type Case, code } from '../wire/types';
+import { t } from '../words/words';
 import { took } from './current';
 
 const drafts = signal<Record<string, string>>({});
@@ -28,9 +29,15 @@ export function keepDraft(of: Case, text: string): void {
 }
 
 export async function saveDraft(of: Case, put: (value: Case) => void): Promise<void> {
-  const text = draftOf(of).trim();
+  const typed = draftOf(of);
+  const text = typed.trim();
+  /* A case, like Cisco XDR's, knows a note by its text. */
+  if (text && of.notes.some(note => note.text === text)) {
+    throw new CallError(code.invalid, t('note_repeated'));
+  }
   if (text) {
     put(took(await call('case.note', { case: of.id, text })));
-    keepDraft(of, '');
+    /* What was typed meanwhile stays. */
+    keepDraft(of, draftOf(of).startsWith(typed) ? draftOf(of).slice(typed.length).trimStart() : draftOf(of));
   }
 }

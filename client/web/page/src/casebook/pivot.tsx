@@ -10,7 +10,7 @@ import { useReply } from '../live/reply';
 import { closePopup, Dialog, Popup } from '../show/controls';
 import { defanged, Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
-import { tell } from '../show/notice';
+import { copy, tell } from '../show/notice';
 import { Reason } from '../show/reason';
 import { address, go, type Query } from '../show/route';
 import { ago, Moment, moment } from '../show/time';
@@ -126,10 +126,6 @@ function Says({ of }: { of: Observable }) {
       )}
     </div>
   );
-}
-
-function copy(text: string): void {
-  void navigator.clipboard.writeText(text).then(() => tell({ text: t('copied') }));
 }
 
 /* Opening the menu does not ask for a value that `export omit` withholds: the user must say so. */

@@ -10,7 +10,7 @@ import { useReply, useSideReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
-import { attempt, tell } from '../show/notice';
+import { attempt, copy, tell } from '../show/notice';
 import { address, go, route } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
@@ -96,10 +96,6 @@ function addDropped(event: DragEvent): void {
 /* That the portal takes the observables from a link is not confirmed, so they can be pasted there, too. */
 export function Investigate({ of }: { of: Case }) {
   const safe = safeLink(of.investigate_url ?? '');
-  const copy = async () => {
-    await navigator.clipboard.writeText(of.observables.map(one => one.value).join('\n'));
-    tell({ text: t('copied') });
-  };
   return (
     <>
       {safe && (

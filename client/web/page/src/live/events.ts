@@ -14,7 +14,11 @@ export type Topic = 'cluster' | 'registration' | 'export' | 'cases' | 'actions';
 const SILENT_AFTER_MS = 35_000;
 const AGAIN_AFTER_MS = 2000;
 
-const counters = signal<Partial<Record<Topic, number>>>({});
+type Counters = Partial<Record<Topic, number>>;
+
+/* The gateway's counters, and how often each has moved since this page began to ask. */
+let told: Counters = {};
+const counters = signal<Counters>({});
 const heartbeats = signal(0);
 const heardAt = signal(Date.now());
 
@@ -23,16 +27,24 @@ const heardAt = signal(Date.now());
  * export needs no such help, and its questions are costly. */
 export const versionOf = (topic: Topic) => `${counters.value[topic] ?? 0}.${topic === 'export' ? 0 : heartbeats.value}`;
 
+export const allVersions = () => JSON.stringify([counters.peek(), heartbeats.peek()]);
+
 export const silent = computed(() => now.value - heardAt.value > SILENT_AFTER_MS);
 /* Until then nothing had changed but what the page has asked for. */
 export const knownUntil = computed(() => heardAt.value);
 
 const others = new BroadcastChannel('muster');
 
-function take(news: Partial<Record<Topic, number>> | null): void {
+/* The stream of a page that has just loaded begins with the state that the page is reading anyway. */
+let isOpening = true;
+
+function take(news: Counters | null): void {
   heardAt.value = Date.now();
   if (news) {
-    counters.value = news;
+    const moved = (Object.keys(news) as Topic[]).filter(topic => !isOpening && news[topic] !== told[topic]);
+    told = news;
+    isOpening = false;
+    counters.value = { ...counters.value, ...Object.fromEntries(moved.map(one => [one, (counters.value[one] ?? 0) + 1])) };
   } else {
     heartbeats.value++;
   }
@@ -72,12 +84,16 @@ async function holdStream(): Promise<void> {
         .then(response => (response.ok && response.body ? follow(response.body) : undefined))
         .catch(() => undefined);
     }
+    isOpening = false;
     await wait(AGAIN_AFTER_MS);
   }
 }
 
 export function beginEvents(): void {
-  others.onmessage = event => take(event.data);
+  others.onmessage = event => {
+    isOpening = false;
+    take(event.data);
+  };
   if (navigator.locks) {
     void navigator.locks.request('muster events', holdStream);
   } else {

@@ -11,7 +11,7 @@ import { Cancelled } from '../wire/password';
 import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
-import { type Topic, versionOf } from './events';
+import { allVersions, type Topic, versionOf } from './events';
 import { noteTaker } from './notes';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
@@ -50,7 +50,7 @@ export function refreshReplies(): void {
   refreshes.value++;
 }
 
-export async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+async function askNode<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   if (blocked.value && method !== 'cluster.status') {
     return await call(method, params, { reads: true, stale: true });
   }
@@ -63,6 +63,16 @@ export async function readAnywhere<M extends Method>(method: M, params: Params<M
     }
     throw error;
   }
+}
+
+const underWay = new Map<string, Promise<unknown>>();
+
+/* Parts of a page that need the same answer share one call, unless something has changed since it began. */
+export async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+  const key = JSON.stringify([method, params, changes.peek(), refreshes.peek(), allVersions()]);
+  const answer = underWay.get(key) ?? askNode(method, params).finally(() => underWay.delete(key));
+  underWay.set(key, answer);
+  return structuredClone(await answer) as Result<M>;
 }
 
 export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {

@@ -10,11 +10,12 @@ import { periodOf, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
 import { TableHead } from '../show/table_head';
 import { Moment } from '../show/time';
+import { auditFile } from '../wire/files';
 import { exists } from '../wire/session';
 import type { AuditLine, Time, Words } from '../wire/types';
-import { actorName } from '../words/audit_text';
+import { actorName, joinRefusal } from '../words/audit_text';
 import { codedParts, codedText, isJapanese, rowOf } from '../words/coded';
-import { storedText } from '../words/stored';
+import { storedName, storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { t, word } from '../words/words';
 import { Accesses } from './accesses';
@@ -22,7 +23,6 @@ import { Failed, Freshness } from './freshness';
 import { TimeMenu } from './time_menu';
 
 const PAGE = 1000;
-const PAGES_MAX = 10;
 
 const actions: Words['audit_action'][] = [
   'response',
@@ -47,19 +47,16 @@ interface Filter {
 /* A response action has the line of its request. The page adds its outcome at a gateway only if that is no success. */
 const isRoutine = ({ deed, outcome }: AuditLine) => outcome === 'done' && deed?.code === 'did_remedy_settle.done';
 
-/* The method tells the oldest first; what is newest stands at the end of its last page. */
+/* The node looks at only so many entries for one answer. */
 async function newestFirst(filter: Filter): Promise<{ lines: AuditLine[]; more: boolean }> {
-  let lines: AuditLine[] = [];
-  let after = 0;
-  for (let page = 0; page < PAGES_MAX; page++) {
-    const answer = await read('audit.list', { ...filter, after, limit: PAGE });
-    lines = lines.concat(answer.lines?.filter(line => !isRoutine(line)) ?? []);
-    after = answer.next ?? 0;
-    if (!after) {
-      break;
-    }
-  }
-  return { lines: lines.reverse(), more: after > 0 };
+  const lines: AuditLine[] = [];
+  let before = 0;
+  do {
+    const answer = await read('audit.list', { ...filter, newest_first: true, before, limit: PAGE });
+    lines.push(...(answer.lines?.filter(line => !isRoutine(line)) ?? []));
+    before = answer.next ?? 0;
+  } while (before && lines.length < PAGE);
+  return { lines, more: before > 0 };
 }
 
 /* Empty for what was done. Any other outcome is the name of a refusal. */
@@ -71,9 +68,17 @@ function failureText(outcome: string): string {
   return t('was_refused', { name: isJapanese() && rowOf(code) ? codedText({ code }) : outcome });
 }
 
+function commentText({ command, comment, comment_coded }: AuditLine): string {
+  if (command !== 'join_refuse') {
+    return comment_coded?.code ? codedText(comment_coded) : comment;
+  }
+  const { reasons, detail } = joinRefusal(comment, comment_coded);
+  return [...reasons.map(one => one.text), detail].join(' ').trim();
+}
+
 /* "saved the API client main", or "tried to save ..." if it was refused. A line without a code is shown as it is stored. */
 function Deed({ line }: { line: AuditLine }) {
-  const { command, target, deed, comment, comment_coded } = line;
+  const { command, target, deed, comment } = line;
   const show = (_: string, text = '') => (
     <Foreign text={command === 'export_omit' ? valueName('omitted', text) : text} max={200} />
   );
@@ -92,7 +97,7 @@ function Deed({ line }: { line: AuditLine }) {
       {comment && (
         <span class="dim">
           {' – '}
-          <Foreign text={comment_coded?.code ? codedText(comment_coded) : comment} max={200} />
+          <Foreign text={commentText(line)} max={512} />
         </span>
       )}
     </>
@@ -153,7 +158,7 @@ function Changes() {
   const action = actions.find(one => one === route.value.query.action) ?? '';
   const filter: Filter = {
     ...(range ? { since: range.from, until: range.until } : {}),
-    ...(actor ? { actor } : {}),
+    ...(actor ? { actor: storedName('actor', actor) } : {}),
     ...(action ? { action } : {}),
   };
   const reply = useAnswer(`audit ${JSON.stringify(filter)}`, () => newestFirst(filter), ['cluster', 'cases']);
@@ -162,6 +167,10 @@ function Changes() {
     <>
       <Head>
         <Freshness reply={reply} />
+        <span class="sp" />
+        <a href={auditFile({ ...filter, newest_first: true })} download="audit.csv">
+          {t('export_csv')}
+        </a>
       </Head>
       <div class="bar">
         <TimeMenu range={rangeOf(7 * 24)} />

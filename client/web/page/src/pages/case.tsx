@@ -20,7 +20,7 @@ import { has, lacks } from '../live/cluster';
 import { forgetReplies, type Reply, useReply, useSideReply } from '../live/reply';
 import { Button, Dialog, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { attempt, tell } from '../show/notice';
+import { attempt, copy, tell } from '../show/notice';
 import { address, go, refine, route } from '../show/route';
 import { clock, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
@@ -623,7 +623,7 @@ function Head({ of, reply: { put, again } }: { of: Case; reply: Reply<Case> }) {
               { name: t('export_csv'), act: () => download(caseFile(of.id, 'csv')) },
               {
                 name: t('copy_link'),
-                act: () => navigator.clipboard.writeText(location.href).then(() => tell({ text: t('copied') })),
+                act: () => copy(location.href),
               },
               ...(mayCall('case.remove')
                 ? [{ name: <span class="danger">{t('delete_menu')}</span>, act: () => setRemoving(true) }]

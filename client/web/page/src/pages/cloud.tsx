@@ -19,7 +19,7 @@ import {
 } from '../casebook/client';
 import { apiClients, cluster } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
-import { Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
+import { askFirst, Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
 import { Icon, ShapeMark } from '../show/icon';
 import { attempt, failure, type Notice, tell } from '../show/notice';
 import { Reason } from '../show/reason';
@@ -342,7 +342,8 @@ function RegisterStep({
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
   const method = methodOf(registration);
   const tokenless = !method.needs_token;
-  const [confirmed, setConfirmed] = useState(false);
+  const [confirmedFor, confirmFor] = useState<string>();
+  const confirmed = confirmedFor !== undefined && confirmedFor === appliance?.serial;
   const title = t(appliance || !open ? 'step_register_any' : 'step_register');
   const missing = appliance?.serial ? !confirmed && t('register_confirm_first') : t('choose_appliance_first');
   const register = async () => {
@@ -390,7 +391,7 @@ function RegisterStep({
             <div class="gap">
               {method.is_recorded && mayCall('registration.register') && (
                 <label class="tick">
-                  <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
+                  <input type="checkbox" checked={confirmed} onChange={() => confirmFor(confirmed ? undefined : appliance?.serial)} />
                   {t('register_confirm')}
                 </label>
               )}
@@ -471,12 +472,11 @@ function Clients() {
   const [adding, setAdding] = useState(false);
   const clients = apiClients.value ?? [];
   const [foreign, setForeign] = useState<string | null>(null);
-  const use = (method: 'credentials.verify' | 'credentials.remove', name: string) => () =>
-    attempt(async () => {
+  const use = async (method: 'credentials.verify' | 'credentials.remove', name: string) => {
       await call(method, { name });
       await refreshClients();
       tell({ text: t(method === 'credentials.verify' ? 'checked' : 'forgotten', { name }) });
-    });
+    };
   const select = async (name: string, consent: { other_organisation?: boolean }) => {
     const before = clientInUse();
     await call('credentials.select', { name, ...consent });
@@ -530,14 +530,16 @@ function Clients() {
                         kind="quiet"
                         label={t('actions_for', { name: client.name })}
                         choices={[
-                          { name: t('check'), act: use('credentials.verify', client.name) },
+                          { name: t('check'), act: () => use('credentials.verify', client.name) },
                           ...(client.selected
                             ? []
                             : [
                                 { name: t('use'), act: selectOrAsk(client.name) },
                                 {
                                   name: <span class="danger">{t('forget')}</span>,
-                                  act: use('credentials.remove', client.name),
+                                  act: () =>
+ askFirst({
+ title: t('forget_client_title', { name: client.name }), about: t('forget_client_about'), ok: t('forget'), onOk: () => use('credentials.remove', client.name) }),
                                 },
                               ]),
                         ]}

@@ -11,10 +11,10 @@ import { Casebook, openCasebook, useCurrentCase } from '../casebook/widget';
 import { apiClients, appliances, cluster, portalUrl } from '../live/cluster';
 import { silent } from '../live/events';
 import { useReply } from '../live/reply';
-import { Dialog, Menu } from '../show/controls';
+import { AskedFirst, Dialog, Menu } from '../show/controls';
 import { HelpLink } from '../show/help';
 import { Brand, Icon, type IconName } from '../show/icon';
-import { notice } from '../show/notice';
+import { notice, undo } from '../show/notice';
 import { Reason } from '../show/reason';
 import { address, go, type Page, refine, route } from '../show/route';
 import { choose, language, type Theme, theme } from '../show/settings';
@@ -201,13 +201,7 @@ export function NoticeLine() {
         <div class={`notice ${news.bad ? 'wrong' : ''}`}>
           <Reason {...news} even />
           {news.undo && (
-            <button
-              type="button"
-              onClick={async () => {
-                notice.value = null;
-                await news.undo?.();
-              }}
-            >
+            <button type="button" onClick={() => news.undo && undo(news.undo)}>
               {t('undo')}
             </button>
           )}
@@ -329,6 +323,7 @@ export function Frame() {
       {exists('report.triage') && <MailCatcher />}
       <NoticeLine />
       {keys && <Keys onClose={() => setKeys(false)} />}
+      <AskedFirst />
       <EnrolmentDialog />
       <PasswordDialog />
       {silent.value && (

@@ -116,6 +116,15 @@ interface FoundProps {
 function Found({ found, asked, requests, ask, choose }: FoundProps) {
   const { names = [], notes = [], messages } = found;
   const older = { ...asked, before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
+  /* The pages before this one. */
+  const [newer, setNewer] = useState<DeliverySearch[]>([]);
+  const before = asked.before_sequence ? newer : [];
+  const turn = (to: DeliverySearch, pages: DeliverySearch[]) => {
+    setNewer(pages);
+    ask(to);
+    scrollTo(0, 0);
+  };
+  const back = before.at(-1);
   const wanted = asked.to?.trim() ?? '';
   /* Companies send from other addresses than the one that people know. */
   const domain = messages.length === 0 && asked.from?.match(/^[^@]+@([^@\s>]+)>?\s*$/)?.[1];
@@ -149,7 +158,8 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
       </ul>
       {messages.length === 0 && !notes.some(note => note.incomplete) && <p class="none">{t('desk_none')}</p>}
       {domain && <Button onPress={() => choose('from', domain)}>{t('desk_domain', { name: plain(domain) })}</Button>}
-      {found.more && <Button onPress={() => ask(older)}>{t('desk_older')}</Button>}
+      {back && <Button onPress={() => turn(back, before.slice(0, -1))}>{t('desk_newer')}</Button>}{' '}
+      {found.more && <Button onPress={() => turn(older, [...before, asked])}>{t('desk_older')}</Button>}
     </>
   );
 }

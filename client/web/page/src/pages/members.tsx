@@ -3,15 +3,19 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { byName, cluster } from '../live/cluster';
 import { useReply } from '../live/reply';
-import { Button, Dialog, Field, Menu } from '../show/controls';
-import { attempt, tell } from '../show/notice';
+import { askFirst, Button, Dialog, Field, Menu } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { Icon } from '../show/icon';
+import { attempt, copy, tell } from '../show/notice';
+import { Reason } from '../show/reason';
 import { Moment, span } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
-import type { ClusterStatus, Member } from '../wire/types';
+import type { ClusterStatus, Member, Token } from '../wire/types';
+import { joinRefusal } from '../words/audit_text';
 import { sizeOf } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { Hosts } from './hosts';
@@ -129,29 +133,75 @@ export function Command({ text }: { text: string }) {
   return (
     <div class="command">
       <code>{text}</code>
-      <Button
-        kind="quiet"
-        icon="copy"
-        label={t('copy')}
-        onPress={() => navigator.clipboard.writeText(text).then(() => tell({ text: t('copied') }))}
-      />
+      <Button kind="quiet" icon="copy" label={t('copy')} onPress={() => copy(text)} />
     </div>
+  );
+}
+
+/* The catalogue's remedies for these speak of this page, which would be the wrong machine. */
+const onJoiner = ['registered', 'registration_in_doubt', 'already_member'] as const;
+
+function Refused({ token }: { token: Token }) {
+  const name = plain(token.refused_name ?? '', 64);
+  const { reasons, detail } = joinRefusal(token.refusal ?? '', token.refusal_coded);
+  return (
+    <div class="note bad" role="alert">
+      <Icon name="warn" />
+      <div>
+        <b>{t('machine_refused', { name })}</b> <Moment at={token.refused_at ?? null} />
+        {reasons.map(({ refusal, ...words }) => {
+          const own = onJoiner.find(one => one === refusal);
+          return (
+            <div>
+              <Reason {...words} {...(own && { helps: t(`joiner_${own}`, { name }) })} refusal={refusal} even />
+            </div>
+          );
+        })}
+        {detail && (
+          <div>
+            <Foreign text={detail} max={512} />
+          </div>
+        )}
+        {token.state === 'usable' && !reasons.some(one => one.refusal === 'token_for_other') && t('machine_again')}
+      </div>
+    </div>
+  );
+}
+
+/* A refusal moves no counter of the events. */
+const AWAIT_MS = 2000;
+
+function Awaited({ name, id }: { name: string; id: string }) {
+  const reply = useReply('cluster.token.list', {});
+  const token = reply.value?.tokens?.find(one => one.token_id === id);
+  useEffect(() => {
+    const timer = setInterval(reply.again, AWAIT_MS);
+    return () => clearInterval(timer);
+  }, []);
+  return token?.refusal && token.state !== 'used' ? (
+    <Refused token={token} />
+  ) : (
+    <p class="row" role="status">
+      <span class="dot o" />
+      {t('machine_awaited', { name })}
+    </p>
   );
 }
 
 /* The one command to type on the new machine, with a token for that name alone. */
 function AddMachine({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
-  const [token, setToken] = useState('');
+  const [made, setMade] = useState<{ token: string; token_id: string }>();
   const [earlier, setEarlier] = useState<string[]>([]); /* The nodes that were members before the token was made. */
   const members = cluster.value?.members ?? [];
   const arrival = members.find(one => one.name === name.trim() && !earlier.includes(one.node_id));
   const joined = arrival?.standing === 'member';
+  const isMember = members.some(one => one.name === name.trim() && one.standing === 'member');
   const makeToken = async () => {
     setEarlier(members.filter(one => one.standing === 'member').map(one => one.node_id));
-    setToken((await call('cluster.token.create', { for_name: name.trim(), ttl_s: 3600 })).token);
+    setMade(await call('cluster.token.create', { for_name: name.trim(), ttl_s: 3600 }));
   };
-  if (token) {
+  if (made) {
     return (
       <Dialog
         key="token"
@@ -161,16 +211,25 @@ function AddMachine({ onClose }: { onClose: () => void }) {
         onOk={async () => {}}
         onClose={onClose}
       >
-        <Command text={` muster cluster join --yes --token-file - <<'END'\n${token}\nEND\n`} />
+        {arrival ? (
+          <p class="row" role="status">
+            <span class={`dot ${joined ? '' : 'o'}`} />
+            {t(joined ? 'machine_joined' : 'machine_joining', { name })}
+          </p>
+        ) : (
+          <Awaited name={name} id={made.token_id} />
+        )}
+        {!joined && arrival?.catching_up && <Transfer member={arrival} />}
+        <Command text={` muster cluster join --yes --token-file - <<'END'\n${made.token}\nEND\n`} />
         <p>{t('add_machine_setup')}</p>
         <Command text="muster setup --join -" />
+        <p>
+          <Button icon="copy" onPress={() => copy(made.token)}>
+            {t('copy_token')}
+          </Button>
+        </p>
         <p>{t('add_machine_first')}</p>
         <Command text="muster registration deregister" />
-        <p class="row" role="status">
-          <span class={`dot ${joined ? '' : 'o'}`} />
-          {t(joined ? 'machine_joined' : arrival ? 'machine_joining' : 'machine_awaited', { name })}
-        </p>
-        {!joined && arrival?.catching_up && <Transfer member={arrival} />}
       </Dialog>
     );
   }
@@ -181,6 +240,7 @@ function AddMachine({ onClose }: { onClose: () => void }) {
       about={t('add_machine_about')}
       ok={t('make_token')}
       does="cluster.token.create"
+      off={name.trim() ? isMember && t('machine_is_member') : t('machine_name_first')}
       stays
       onOk={makeToken}
       onClose={onClose}
@@ -191,6 +251,7 @@ function AddMachine({ onClose }: { onClose: () => void }) {
         onValue={setName}
         required
         maxLength={64}
+        help={isMember && t('machine_is_member')}
         autofocus
         spellcheck={false}
       />
@@ -233,7 +294,10 @@ function Tokens() {
         <tbody>
           {open.map(token => (
             <tr key={token.token_id}>
-              <td>{token.for_name || t('any_machine')}</td>
+              <td>
+{token.for_name || t('any_machine')}
+{token.refusal && <Refused token={token} />}
+</td>
               <td class="dim">
                 {t('token_until')} <Moment at={token.expires_at} />
               </td>
@@ -241,10 +305,14 @@ function Tokens() {
                 <Button
                   kind="link"
                   does="cluster.token.revoke"
-                  onPress={async () => {
-                    await call('cluster.token.revoke', { token_id: token.token_id });
-                    await reply.again();
-                  }}
+                  onPress={() =>
+                    askFirst({
+                      title: t('revoke_join_title', { name: token.for_name || t('any_machine') }),
+                      about: t('revoke_join_about'),
+                      ok: t('revoke'),
+                      onOk: () => call('cluster.token.revoke', { token_id: token.token_id }),
+                    })
+                  }
                 >
                   {t('revoke')}
                 </Button>
@@ -270,7 +338,13 @@ function Voters() {
           choices={[1, 3, 5, 7].map(count => ({
             name: number(count),
             chosen: count === voters,
-            act: () => attempt(async () => (await call('cluster.set', { voters: count })) && reply.again()),
+            act: () => {
+              const onOk = () => call('cluster.set', { voters: count });
+              const about = t('voters_about', { n: Math.floor((count - 1) / 2) });
+              return count < voters
+                ? askFirst({ title: t('fewer_voters_title', { n: count }), about, ok: t('fewer_voters'), onOk })
+                : attempt(onOk);
+            },
           }))}
         >
           {number(voters)}

@@ -22,7 +22,7 @@ import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { sentenceFor, t, word } from '../words/words';
 import { Failed } from './freshness';
-import { isWeb, otherRecipients, recipientsOf, related, senderOf, sizeText } from './message_facts';
+import { isWeb, messageLink, otherRecipients, recipientsOf, related, senderOf, sizeText } from './message_facts';
 import type { Story } from './message_search';
 import { Contained, Results } from './result_text';
 
@@ -33,7 +33,7 @@ function originRows(record: MessageRecord): Row[] {
     if (!origin) {
       return [];
     }
-    const link = address('messages', '', { mid: String(origin.mid), serial: origin.serial || record.serial });
+    const link = messageLink(origin.mid, origin.serial || record.serial);
     const value = (
       <span>
         <a href={link}>MID {origin.mid}</a> {name === 'generated_from' && <Foreign text={origin.reason} max={400} />}

@@ -1,3 +1,4 @@
+import { address } from '../show/route';
 import type { MessageRecord } from '../wire/types';
 import { number, t, word } from '../words/words';
 
@@ -39,3 +40,7 @@ export function sizeText(bytes: number): string {
   }
   return bytes < 1024 ** 2 ? `${number(Math.round(bytes / 1024))} KB` : `${(bytes / 1024 ** 2).toFixed(1)} MB`;
 }
+
+/* Opens the latest message with this MID, beside the list of all that have it. */
+export const messageLink = (mid: number, serial: string) =>
+  address('messages', '', { mid: String(mid), serial, open: `${Number.MAX_SAFE_INTEGER}-${mid}-${serial}` });

@@ -11,7 +11,8 @@ import { tell } from '../show/notice';
 import { TableHead } from '../show/table_head';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import { exists, followRole, type Role, session } from '../wire/session';
+import { passwordDone } from '../wire/password';
+import { exists, followRole, ownActor, type Role, session, signIn } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
@@ -88,12 +89,20 @@ function Add({ onDone, onClose }: { onDone: () => void; onClose: () => void }) {
 
 export function NewPassword({ name, onClose }: { name: string; onClose: () => void }) {
   const [password, setPassword] = useState('');
+  /* A new password ends its user's sessions. */
+  const isOwn = name === ownActor.value;
+  const needsCode = session.value?.factor;
   return (
     <Dialog
       title={t('new_password_for', { name })}
+      about={isOwn && needsCode && t('own_password_about')}
       ok={t('save')}
       onOk={async () => {
         await call('operator.password', { name, password });
+        if (isOwn && !needsCode) {
+ await signIn(name, password);
+ passwordDone(true);
+ }
         tell({ text: t('password_changed', { name }) });
       }}
       onClose={onClose}

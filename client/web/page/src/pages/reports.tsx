@@ -187,6 +187,20 @@ function Choices({ view, flow }: { view: View; flow: Flow | undefined }) {
 
 const directions: Words['report_direction'][] = ['mail', 'incoming', 'outgoing', 'web'];
 
+const DAY_MS = 86_400_000;
+
+/* A grouped list may count web requests, and all time. The flow counts mail, and at most 400 days. */
+function tabAddress(tab: string, range: Range): string {
+  const { query } = route.value;
+  const until = Date.parse(range.until);
+  const isTooLong = !tab && until - Date.parse(range.from) > 400 * DAY_MS;
+  return address('reports', tab, {
+    ...query,
+    ...(query.direction === 'web' && tab !== 'groups' && { direction: undefined }),
+    ...(isTooLong && { from: new Date(until - 365 * DAY_MS).toISOString() }),
+  });
+}
+
 export function ReportsPage() {
   const { id, query } = route.value;
   const isMonth = id === 'month';
@@ -221,7 +235,7 @@ export function ReportsPage() {
           .filter(tab => tab !== 'web' || hasWeb)
           .map(tab => (
             <a
-              href={tab === 'month' ? monthAddress(month) : address('reports', tab, query)}
+              href={tab === 'month' ? monthAddress(month) : tabAddress(tab, range)}
               aria-current={tab === id ? 'page' : undefined}
             >
               {word('tab', tab || 'flow')}

@@ -5,12 +5,12 @@
  */
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
-import { address } from '../show/route';
 import { arrivalOf, moment, momentBeside, whole } from '../show/time';
 import type { MessageRecord, RecordResult, StoredRecord, Time } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { codedParts, codedText, isJapanese, type Said } from '../words/coded';
 import { parts, t, word } from '../words/words';
+import { messageLink } from './message_facts';
 
 const RECIPIENTS_SHOWN = 3;
 const ADDRESS_SIZE_MAX = 330;
@@ -71,7 +71,7 @@ function Copies({ record }: { record: MessageRecord }) {
     <>
       {copies.map(({ mid, serial }) => [
         ' ',
-        <a href={address('messages', '', { mid: String(mid), serial: serial || record.serial })}>MID {mid}</a>,
+        <a href={messageLink(mid, serial || record.serial)}>MID {mid}</a>,
       ])}
     </>
   );

@@ -21,10 +21,17 @@ import { SearchInput } from './search_input';
 import { addressKeyOfText, commonFields, criterion, queryOfText, textKeys } from './search_key';
 import { fieldName, knownValues } from './search_suggest';
 
+/* The Japanese page shows "ゲーム" for the category that the node knows as "Games". */
+const withStoredCategories = (text: string) =>
+  text.replace(/\bcategory[:：](?:"([^"]+)"|([^\s)]+))/g, (whole, quoted, bare) => {
+    const name = storedName('category', quoted ?? bare);
+    return name === (quoted ?? bare) ? whole : criterion('category', name);
+  });
+
 /* A new search keeps a period that the user chose for the one before it, unless its text names another. */
 function openSearch(text: string, more: Query = {}): void {
   const { page, query } = route.value;
-  const typed = queryOfText(text, Date.now());
+  const typed = queryOfText(withStoredCategories(text), Date.now());
   const period = page === 'messages' && !typed.from && !isFromLink() ? periodOf(query) : {};
   go(address('messages', '', { ...period, ...typed, ...more }));
   markChosen();

@@ -5,7 +5,7 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { Button, Dialog, Field } from '../show/controls';
-import { attempt, tell } from '../show/notice';
+import { attempt, copy } from '../show/notice';
 import { CallError, call } from '../wire/call';
 import { enrolment } from '../wire/password';
 import { session, signOut } from '../wire/session';
@@ -51,12 +51,11 @@ function QrCode({ modules }: { modules: string[] }) {
 }
 
 function RecoveryCodes({ codes }: { codes: string[] }) {
-  const copy = () => navigator.clipboard.writeText(codes.join('\n')).then(() => tell({ text: t('copied') }));
   return (
     <Dialog
       title={t('factor_recovery')}
       about={t('factor_recovery_about')}
-      foot={<Button onPress={copy}>{t('copy')}</Button>}
+      foot={<Button onPress={() => copy(codes.join('\n'))}>{t('copy')}</Button>}
       ok={t('factor_saved')}
       only
       onOk={async () => {}}

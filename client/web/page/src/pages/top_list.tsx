@@ -26,9 +26,10 @@ import { addressKey, criterion, type Key, narrowed } from './search_key';
 
 const BRIEF = 8;
 const ROWS_MAX = 50;
+const EARLIER_ROWS_MAX = 100;
 
 /* The limits of a node: the rows of a list, and the values that a search joins with "or". */
-const NODE_ROWS_MAX = 100;
+const FILE_ROWS_MAX = 5000;
 const ALTERNATIVES_MAX = 16;
 
 /* What narrows a row's messages to each of its figures. */
@@ -103,19 +104,19 @@ type EarlierTop = Top & { bound: number; absent: string[] };
 
 /* The list of the earlier period. If it is full, a second one is narrowed to the `wanted` values that it lacks. */
 async function readEarlier(view: View, kind: Key, by: Ranked, wanted: string[]): Promise<EarlierTop> {
-  const top = await readTop(view, kind, by, NODE_ROWS_MAX);
-  const bound = top.values[NODE_ROWS_MAX - 1]?.[by] ?? 0;
+  const top = await readTop(view, kind, by, EARLIER_ROWS_MAX);
+  const bound = top.values[EARLIER_ROWS_MAX - 1]?.[by] ?? 0;
   const lacking = wanted.filter(value => !top.values.some(one => one.value === value)).slice(0, ALTERNATIVES_MAX);
   if (bound === 0 || lacking.length === 0) {
     return { ...top, bound, absent: [] };
   }
   const q = `${lacking.map(value => criterion(keyTable[kind].text, value)).join(' or ')} ${view.criteria.q ?? ''}`;
   /* Long values can exceed the size of a search. The bound still holds then. */
-  const rest = await readTop({ ...view, criteria: { ...view.criteria, q } }, kind, by, NODE_ROWS_MAX).catch(
+  const rest = await readTop({ ...view, criteria: { ...view.criteria, q } }, kind, by, EARLIER_ROWS_MAX).catch(
     () => undefined,
   );
   const found = rest?.values.filter(one => lacking.includes(one.value)) ?? [];
-  const isWhole = rest?.exact && rest.values.length < NODE_ROWS_MAX;
+  const isWhole = rest?.exact && rest.values.length < EARLIER_ROWS_MAX;
   return isWhole
     ? { ...top, values: [...top.values, ...found], bound, absent: lacking }
     : { ...top, bound, absent: [] };
@@ -248,7 +249,7 @@ export function TopList(props: TopProps) {
           </a>
         )}
         {!all && top && (
-          <a href={reportFile(paramsOf(view, kind, by, NODE_ROWS_MAX))} download="report.csv">
+          <a href={reportFile(paramsOf(view, kind, by, FILE_ROWS_MAX))} download="report.csv">
             {t('export_csv')}
           </a>
         )}
@@ -258,7 +259,7 @@ export function TopList(props: TopProps) {
       {reply.value && !top && <p class="none">{none}</p>}
       {before.lack && <p class="help foot">{before.lack}</p>}
       {top?.values.length === ROWS_MAX && (
-        <p class="help foot">{t('top_cut_in_file', { n: ROWS_MAX, most: NODE_ROWS_MAX })}</p>
+        <p class="help foot">{t('top_cut_in_file', { n: ROWS_MAX })}</p>
       )}
       {top && limit === ROWS_MAX && view.direction !== 'web' && <p class="help foot screen">{t('top_opens_more')}</p>}
     </section>

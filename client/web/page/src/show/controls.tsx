@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { blocked } from '../live/cluster';
@@ -190,7 +191,7 @@ function Choices({ choices }: { choices: Choice[] }) {
       aria-checked={choice.chosen}
       onClick={event => {
         closePopup(event.currentTarget);
-        void choice.act();
+        void attempt(async () => choice.act());
       }}
     >
       {radio && <Icon name={choice.chosen ? 'check' : 'none'} />}
@@ -353,6 +354,16 @@ export function Dialog({
     </dialog>
   );
 }
+
+type Question = Pick<DialogProps, 'title' | 'about' | 'ok' | 'does' | 'onOk'>;
+const question = signal<Question | null>(null);
+
+/* For a step that lowers safety or cannot be undone. */
+export function askFirst(asked: Question | null): void {
+  question.value = asked;
+}
+
+export const AskedFirst = () => question.value && <Dialog {...question.value} danger onClose={() => askFirst(null)} />;
 
 interface FieldProps {
   name: string;

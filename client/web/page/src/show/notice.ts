@@ -7,6 +7,7 @@ import { computed, signal } from '@preact/signals';
 import { CallError } from '../wire/call';
 import { Cancelled } from '../wire/password';
 import { errorWords, type Words } from '../words/trouble';
+import { t } from '../words/words';
 import { route } from './route';
 
 export interface Notice extends Words {
@@ -47,6 +48,32 @@ export function failure(error: unknown): Notice | null {
     return null;
   }
   throw error;
+}
+
+/* No failure passes in silence, even where nobody waits for the outcome. */
+addEventListener('unhandledrejection', event => {
+  if (event.reason instanceof CallError || event.reason instanceof Cancelled) {
+    event.preventDefault();
+    void attempt(() => Promise.reject(event.reason));
+  }
+});
+
+export async function copy(text: string): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(text);
+    tell({ text: t('copied') });
+  } catch {
+    tell({ text: t('copy_failed'), bad: true });
+  }
+}
+
+/* If it fails, it can be tried again. */
+export async function undo(work: () => Promise<unknown>): Promise<void> {
+  notice.value = null;
+  const news = (await attempt(work)) ? null : notice.peek();
+  if (news) {
+    tell({ ...news, undo: work });
+  }
 }
 
 /* Do it, and tell what fails. True if it was done. */

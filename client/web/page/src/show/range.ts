@@ -71,12 +71,14 @@ export function chooseSpan(from: Date, until: Date): void {
   markChosen();
 }
 
-/* Whole days and months of the browser's calendar. */
-export function calendarSpans(): { name: 'yesterday' | 'last_month'; from: Date; until: Date }[] {
+/* Whole days, weeks from Monday, and months of the browser's calendar. */
+export function calendarSpans(): { name: 'yesterday' | 'last_week' | 'last_month'; from: Date; until: Date }[] {
   const today = new Date(now.value);
   const [year, month, day] = [today.getFullYear(), today.getMonth(), today.getDate()];
+  const monday = day - ((today.getDay() + 6) % 7);
   return [
     { name: 'yesterday', from: new Date(year, month, day - 1), until: new Date(year, month, day) },
+    { name: 'last_week', from: new Date(year, month, monday - 7), until: new Date(year, month, monday) },
     { name: 'last_month', from: new Date(year, month - 1, 1), until: new Date(year, month, 1) },
   ];
 }

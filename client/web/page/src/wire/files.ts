@@ -15,6 +15,9 @@ export const offsetAt = (at: string | null | undefined) =>
 export const messagesFile = (search: Params<'records.search'>, newest: string | null | undefined) =>
   file('messages/messages.csv', search, { zone: offsetAt(newest) });
 
+export const auditFile = (query: Params<'audit.list'>) =>
+  file('audit/audit.csv', query, { zone: offsetAt(query.until) });
+
 export const caseFile = (id: string, kind: 'json' | 'csv') => file(`case/case.${kind}`, { case: id });
 
 export const affectedFile = (query: Params<'report.affected'>) => file('report/affected.csv', query);

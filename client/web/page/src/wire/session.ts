@@ -5,7 +5,7 @@
  */
 import { computed, signal } from '@preact/signals';
 import { CallError, request } from './call';
-import { type Method, roleNeeded, type Time, type Words } from './types';
+import { code as errors, type Method, roleNeeded, type Time, type Words } from './types';
 
 export type Role = Words['person_role'];
 
@@ -85,8 +85,13 @@ export async function signIn(name: string, password: string, code = ''): Promise
 }
 
 export async function signOut(): Promise<void> {
+  await request('DELETE', 'session').catch(error => {
+    /* A session that is over, or that the proxy holds, has nothing to end here. */
+    if (!(error instanceof CallError && error.http < 500)) {
+      throw new CallError(errors.internal, '', '', 'sign_out');
+    }
+  });
   sessionStorage.clear();
-  await request('DELETE', 'session').catch(() => null);
   if (session.value?.sign_out) {
     location.assign(session.value.sign_out);
   } else {

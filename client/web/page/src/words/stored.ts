@@ -19,6 +19,12 @@ const forms = Object.keys(rows)
     return { code, pattern: new RegExp(`^${source}$`, 's') };
   });
 
+/* What is stored for a name that the Japanese page shows: "Games" for "ゲーム". */
+export function storedName(family: string, shown: string): string {
+  const form = forms.find(({ code }) => code.startsWith(`stored_${family}.`) && rowOf(code)?.ja === shown.trim());
+  return rowOf(form?.code)?.en ?? shown;
+}
+
 /* Only the family's own rows are tried, so a user's text elsewhere is never taken for muster's. */
 export function storedText(family: string, text: string): string {
   const form =

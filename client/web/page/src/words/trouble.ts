@@ -60,6 +60,9 @@ function errorSentences(error: CallError): Words {
   if (error.code === code.unknown) {
     return { text: t('outcome_unknown') };
   }
+  if (error.refusal === 'sign_out') {
+    return { text: t('sign_out_failed') };
+  }
   if (error.refusal === 'unreachable' || error.refusal === 'directory') {
     return { text: t(error.refusal === 'directory' ? 'directory_down' : 'gateway_silent') };
   }
