@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "message_sample.h"
+#include "protocol/record_outcome.h"
 #include "search_similar.h"
 
 /* For each address. One lookup in the index decides. */
@@ -98,14 +99,26 @@ static void find_parts(struct report *report, struct slice name, struct similar_
     }
 }
 
-/* True, too, if the time runs out. */
+static bool has_accepted(const struct message_record *message, struct slice address)
+{
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        const struct message_outcome *outcome = &message->outcomes.items[i];
+        if (message_disposition_is(outcome->disposition, MESSAGE_REJECTED) &&
+            slice_equal_caseless(outcome->recipient, address)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* An address that the gateway has always rejected is nobody's. True, too, if the time runs out. */
 static bool is_recipient(struct report *report, struct slice address)
 {
     struct search_choice choice = {RECORD_KEY_RECIPIENT, address};
     struct search_plan plan = search_plan_all((struct period){0}, "");
     search_plan_add(&plan, (struct search_term){.choices = &choice, .count = 1});
     report->end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX;
-    return message_sample_take(report, plan, (struct message_test){0}).is_found ||
+    return message_sample_take(report, plan, (struct message_test){has_accepted, address}).is_found ||
            clock_monotonic_ms() >= report->end_at_ms;
 }
 

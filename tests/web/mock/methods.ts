@@ -466,10 +466,12 @@ function peopleMethods(world: World, confirmed: Set<string>) {
     'audit.list': ({ after = 0, limit = 100, since, until, actor = '', newest_first, before = 0 }) => {
       const from = since ? Date.parse(since) : 0;
       const to = until ? Date.parse(until) : Number.POSITIVE_INFINITY;
-      const all = world.audit.filter(one => {
-        const at = Date.parse(one.at ?? '');
-        return one.sequence > after && at >= from && at < to && one.actor.includes(actor);
-      }).filter(one => !before || one.sequence < before);
+      const all = world.audit
+        .filter(one => {
+          const at = Date.parse(one.at ?? '');
+          return one.sequence > after && at >= from && at < to && one.actor.includes(actor);
+        })
+        .filter(one => !before || one.sequence < before);
       if (newest_first) {
         all.reverse();
       }

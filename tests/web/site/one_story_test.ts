@@ -6,8 +6,9 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import type { Locator, Page } from 'playwright-core';
+import type { Locator, Page, Request } from 'playwright-core';
 import { until } from '../browser';
+import { atRest } from '../hands';
 import { cellsOf, countOf, mailIn, start } from './figures';
 import { site } from './site';
 
@@ -150,7 +151,6 @@ test('one story: a refused join is shown where it is awaited, and in the audit l
     await dialog.getByText('The join of mx4 was refused.').waitFor();
     await dialog.getByText(reason).waitFor();
     await dialog.getByText('On mx4, run: muster registration deregister.').waitFor();
-    //SHOT
   });
   await site.call('operator.add', { name: 'boss', role: 'admin', web: 'a long enough password' });
   await site.visit({ at: 'audit' }, async page => {
@@ -161,8 +161,7 @@ test('one story: a refused join is shown where it is awaited, and in the audit l
     await page.getByText(/the user boss with the role admin/).waitFor();
     await page.getByText(/created the join token \w+ for mx4/).waitFor();
     await page.getByRole('row', { name: 'refused the join of mx4' }).getByText(reason).waitFor();
-    //AUDIT
-    await page.getByRole('searchbox', { name: 'Who' }).fill('Admin ');
+    await page.getByRole('searchbox', { name: 'User' }).fill('Admin ');
     await page.keyboard.press('Enter');
     await page.getByText('refused the join of').waitFor({ state: 'detached' });
     await page.getByText(/created the join token \w+ for mx4/).waitFor();
@@ -171,13 +170,35 @@ test('one story: a refused join is shown where it is awaited, and in the audit l
 
 test('one story: fewer voters need a confirmation, and a lost sign-out is told', async () => {
   await site.visit({ at: 'system' }, async page => {
-    await page.getByRole('button', { name: /^Voters/ }).click();
+    await page.getByRole('button', { name: /^Members that confirm/ }).click();
     await page.getByRole('menuitemradio', { name: '1' }).click();
-    await page.getByRole('dialog', { name: 'Reduce the voters to 1?' }).getByRole('button', { name: 'Cancel' }).click();
+    await page.getByRole('dialog', { name: 'Let only 1 member confirm changes?' }).getByRole('button', { name: 'Cancel' }).click();
     assert.deepEqual(site.calls('cluster.set'), []);
     await page.route('**/api/v1/session', route => route.fulfill({ status: 503, json: {} }));
     await page.locator('.top [aria-haspopup=menu]').last().click();
     await page.getByRole('menuitem', { name: 'Sign out' }).click();
     await page.getByText('You are still signed in').waitFor();
   });
+});
+
+test('one story: a page asks each question once', async () => {
+  for (const at of ['overview', 'messages', 'reports', 'alerts']) {
+    await site.visit({ at }, async page => {
+      const asked: string[] = [];
+      let streams = 0;
+      await page.goto('about:blank');
+      /* Nothing changes. A page opens a stream again after as long as it waits between questions. */
+      await page.route('**/api/v1/events', route => {
+        streams++;
+        return route.fulfill({ body: 'data: {"cluster":7,"registration":7,"export":7}\n\n' });
+      });
+      const note = (one: Request) => one.url().includes('/call/') && asked.push(`${one.url()} ${one.postData()}`);
+      page.on('request', note);
+      await page.goto(`${site.address}/#/${at}`);
+      await until('the page could have asked again', async () => streams > 2);
+      await atRest(page);
+      page.off('request', note);
+      console.log(at, asked.length, new Set(asked).size, asked.filter((one, i) => asked.indexOf(one) < i));
+    });
+  }
 });

@@ -135,7 +135,11 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
       )}
       {named && replaced && (
         <label class="tick">
-          <input type="checkbox" checked={mayReplace === name} onChange={() => setMayReplace(mayReplace === name ? '' : name)} />
+          <input
+            type="checkbox"
+            checked={mayReplace === name}
+            onChange={() => setMayReplace(mayReplace === name ? '' : name)}
+          />
           {t('replace_client', { name })}
         </label>
       )}

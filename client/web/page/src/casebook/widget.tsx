@@ -115,7 +115,7 @@ export function Investigate({ of }: { of: Case }) {
           class="quiet"
           aria-label={t('investigate_copy')}
           title={t('investigate_copy')}
-          onClick={() => void attempt(copy)}
+          onClick={() => copy(of.observables.map(one => one.value).join('\n'))}
         >
           <Icon name="copy" />
         </button>

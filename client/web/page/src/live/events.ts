@@ -44,7 +44,10 @@ function take(news: Counters | null): void {
     const moved = (Object.keys(news) as Topic[]).filter(topic => !isOpening && news[topic] !== told[topic]);
     told = news;
     isOpening = false;
-    counters.value = { ...counters.value, ...Object.fromEntries(moved.map(one => [one, (counters.value[one] ?? 0) + 1])) };
+    counters.value = {
+      ...counters.value,
+      ...Object.fromEntries(moved.map(one => [one, (counters.value[one] ?? 0) + 1])),
+    };
   } else {
     heartbeats.value++;
   }

@@ -391,7 +391,11 @@ function RegisterStep({
             <div class="gap">
               {method.is_recorded && mayCall('registration.register') && (
                 <label class="tick">
-                  <input type="checkbox" checked={confirmed} onChange={() => confirmFor(confirmed ? undefined : appliance?.serial)} />
+                  <input
+                    type="checkbox"
+                    checked={confirmed}
+                    onChange={() => confirmFor(confirmed ? undefined : appliance?.serial)}
+                  />
                   {t('register_confirm')}
                 </label>
               )}
@@ -473,10 +477,10 @@ function Clients() {
   const clients = apiClients.value ?? [];
   const [foreign, setForeign] = useState<string | null>(null);
   const use = async (method: 'credentials.verify' | 'credentials.remove', name: string) => {
-      await call(method, { name });
-      await refreshClients();
-      tell({ text: t(method === 'credentials.verify' ? 'checked' : 'forgotten', { name }) });
-    };
+    await call(method, { name });
+    await refreshClients();
+    tell({ text: t(method === 'credentials.verify' ? 'checked' : 'forgotten', { name }) });
+  };
   const select = async (name: string, consent: { other_organisation?: boolean }) => {
     const before = clientInUse();
     await call('credentials.select', { name, ...consent });
@@ -538,8 +542,12 @@ function Clients() {
                                 {
                                   name: <span class="danger">{t('forget')}</span>,
                                   act: () =>
- askFirst({
- title: t('forget_client_title', { name: client.name }), about: t('forget_client_about'), ok: t('forget'), onOk: () => use('credentials.remove', client.name) }),
+                                    askFirst({
+                                      title: t('forget_client_title', { name: client.name }),
+                                      about: t('forget_client_about'),
+                                      ok: t('forget'),
+                                      onOk: () => use('credentials.remove', client.name),
+                                    }),
                                 },
                               ]),
                         ]}

@@ -294,10 +294,7 @@ function Tokens() {
         <tbody>
           {open.map(token => (
             <tr key={token.token_id}>
-              <td>
-{token.for_name || t('any_machine')}
-{token.refusal && <Refused token={token} />}
-</td>
+              <td>{token.for_name || t('any_machine')}</td>
               <td class="dim">
                 {t('token_until')} <Moment at={token.expires_at} />
               </td>
@@ -321,6 +318,13 @@ function Tokens() {
           ))}
         </tbody>
       </table>
+      {open
+        .filter(token => token.refusal)
+        .map(token => (
+          <div class="body" key={token.token_id}>
+            <Refused token={token} />
+          </div>
+        ))}
     </div>
   ) : null;
 }

@@ -100,9 +100,9 @@ export function NewPassword({ name, onClose }: { name: string; onClose: () => vo
       onOk={async () => {
         await call('operator.password', { name, password });
         if (isOwn && !needsCode) {
- await signIn(name, password);
- passwordDone(true);
- }
+          await signIn(name, password);
+          passwordDone(true);
+        }
         tell({ text: t('password_changed', { name }) });
       }}
       onClose={onClose}

@@ -68,12 +68,7 @@ function Copies({ record }: { record: MessageRecord }) {
   const copies =
     record.relations?.filter(one => ['split_into', 'rewritten_as', 'handed_to'].includes(one.relation ?? '')) ?? [];
   return (
-    <>
-      {copies.map(({ mid, serial }) => [
-        ' ',
-        <a href={messageLink(mid, serial || record.serial)}>MID {mid}</a>,
-      ])}
-    </>
+    <>{copies.map(({ mid, serial }) => [' ', <a href={messageLink(mid, serial || record.serial)}>MID {mid}</a>])}</>
   );
 }
 

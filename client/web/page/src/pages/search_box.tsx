@@ -15,6 +15,7 @@ import { call } from '../wire/call';
 import { exists } from '../wire/session';
 import type { Offer, Term } from '../wire/types';
 import { mailAndWeb } from '../words/counts';
+import { storedName } from '../words/stored';
 import { valueName } from '../words/values';
 import { parts, t } from '../words/words';
 import { SearchInput } from './search_input';

@@ -168,7 +168,9 @@ export function periodWithin(times: Record<string, number>, now: number): Query 
  */
 export function queryOfText(typed: string, now: number): Query {
   /* A Japanese keyboard types "from：ben". Quoted words stay as they are. */
-  const text = typed.replace(/"[^"]*"|(?<![^\s(-])\w+：/g, word => hasKey(word.replace('：', ':')) ? word.replace('：', ':') : word);
+  const text = typed.replace(/"[^"]*"|(?<![^\s(-])\w+：/g, word =>
+    hasKey(word.replace('：', ':')) ? word.replace('：', ':') : word,
+  );
   const times: Record<string, number> = {};
   const words = /(?:\S*?"[^"]*(?:"|$))+\S*|(?:\b(?:not|or)\s+)?\S+/g;
   const q = text.replace(words, word => {

@@ -258,9 +258,7 @@ export function TopList(props: TopProps) {
       {top && <Rows {...props} top={top} before={before.value} verdicts={verdicts} />}
       {reply.value && !top && <p class="none">{none}</p>}
       {before.lack && <p class="help foot">{before.lack}</p>}
-      {top?.values.length === ROWS_MAX && (
-        <p class="help foot">{t('top_cut_in_file', { n: ROWS_MAX })}</p>
-      )}
+      {top?.values.length === ROWS_MAX && <p class="help foot">{t('top_cut_in_file', { n: ROWS_MAX })}</p>}
       {top && limit === ROWS_MAX && view.direction !== 'web' && <p class="help foot screen">{t('top_opens_more')}</p>}
     </section>
   );

@@ -700,7 +700,7 @@ export const sentences = {
   copy_token: ['Copy only the token', 'トークンだけをコピー'],
   revoke_join_title: ['Revoke the join token for {name}?', '{name} の参加トークンを取り消しますか?'],
   revoke_join_about: ['No node can join with it afterwards.', 'このトークンでは参加できなくなります。'],
-  fewer_voters_title: ['Reduce the voters to {n}?', '投票ノードを {n} 台に減らしますか?'],
+  fewer_voters_title: ['Let only {n} {n:member|members} confirm changes?', '投票ノードを {n} 台に減らしますか?'],
   fewer_voters: ['Reduce', '減らす'],
   machine_joining: ['{name} is joining …', '{name} は参加の途中です…'],
   machine_joined: ['{name} has joined the cluster.', '{name} がメンバーになりました。'],
@@ -1178,12 +1178,12 @@ export const sentences = {
   selected: ['“{name}” is now in use.', '「{name}」を使用します。'],
   forgotten: ['“{name}” was deleted.', '「{name}」を削除しました。'],
   forget_client_title: ['Delete the API client “{name}”?', 'API クライアント「{name}」を削除しますか?'],
-  forget_client_about: [
-    'To add it again, you will need its password.',
-    '再び追加するには、そのパスワードが必要です。',
-  ],
+  forget_client_about: ['To add it again, you will need its password.', '再び追加するには、そのパスワードが必要です。'],
   replace_client: ['Replace the saved API client “{name}”', '保存済みの API クライアント「{name}」を置き換える'],
-  replace_client_first: ['Confirm the replacement, or choose another name.', '置き換えを確認するか、別の名前を選んでください。'],
+  replace_client_first: [
+    'Confirm the replacement, or choose another name.',
+    '置き換えを確認するか、別の名前を選んでください。',
+  ],
   forget: ['Delete', '削除'],
   registered_machine_name: ['Registered as', '登録アプライアンス'],
   machine_serial: [
