@@ -182,8 +182,7 @@ test('one story: fewer voters need a confirmation, and a lost sign-out is told',
 });
 
 test('one story: a page asks each question once', async () => {
-  for (const at of ['overview', 'messages', 'reports', 'alerts']) {
-    await site.visit({ at }, async page => {
+    await site.visit({}, async page => {
       const asked: string[] = [];
       let streams = 0;
       await page.goto('about:blank');
@@ -194,11 +193,11 @@ test('one story: a page asks each question once', async () => {
       });
       const note = (one: Request) => one.url().includes('/call/') && asked.push(`${one.url()} ${one.postData()}`);
       page.on('request', note);
-      await page.goto(`${site.address}/#/${at}`);
+      await page.goto(`${site.address}/#/alerts`);
       await until('the page could have asked again', async () => streams > 2);
       await atRest(page);
       page.off('request', note);
-      console.log(at, asked.length, new Set(asked).size, asked.filter((one, i) => asked.indexOf(one) < i));
+      assert.ok(asked.length > 0);
+      assert.deepEqual(asked, [...new Set(asked)]);
     });
-  }
 });
