@@ -86,8 +86,8 @@ test('cloud: a registration through the appliance needs a confirmation, and says
     await page.getByRole('button', { name: 'Enable' }).click();
     const register = page.getByRole('button', { name: 'Register', exact: true });
     assert.equal(await register.getAttribute('aria-disabled'), 'true');
-    await page.getByLabel('The appliance shows that it is registered').check();
     await page.getByLabel('Appliance to register').selectOption(SERIAL);
+    await page.getByLabel('The appliance shows that it is registered').check();
     for (const text of ['let mx2 reach', 'Register mx2 in the appliance', 'Choose mx2 as the device']) {
       await page.getByText(text).waitFor();
     }

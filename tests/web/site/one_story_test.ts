@@ -172,7 +172,10 @@ test('one story: fewer voters need a confirmation, and a lost sign-out is told',
   await site.visit({ at: 'system' }, async page => {
     await page.getByRole('button', { name: /^Members that confirm/ }).click();
     await page.getByRole('menuitemradio', { name: '1' }).click();
-    await page.getByRole('dialog', { name: 'Let only 1 member confirm changes?' }).getByRole('button', { name: 'Cancel' }).click();
+    await page
+      .getByRole('dialog', { name: 'Let only 1 member confirm changes?' })
+      .getByRole('button', { name: 'Cancel' })
+      .click();
     assert.deepEqual(site.calls('cluster.set'), []);
     await page.route('**/api/v1/session', route => route.fulfill({ status: 503, json: {} }));
     await page.locator('.top [aria-haspopup=menu]').last().click();
@@ -182,22 +185,22 @@ test('one story: fewer voters need a confirmation, and a lost sign-out is told',
 });
 
 test('one story: a page asks each question once', async () => {
-    await site.visit({}, async page => {
-      const asked: string[] = [];
-      let streams = 0;
-      await page.goto('about:blank');
-      /* Nothing changes. A page opens a stream again after as long as it waits between questions. */
-      await page.route('**/api/v1/events', route => {
-        streams++;
-        return route.fulfill({ body: 'data: {"cluster":7,"registration":7,"export":7}\n\n' });
-      });
-      const note = (one: Request) => one.url().includes('/call/') && asked.push(`${one.url()} ${one.postData()}`);
-      page.on('request', note);
-      await page.goto(`${site.address}/#/alerts`);
-      await until('the page could have asked again', async () => streams > 2);
-      await atRest(page);
-      page.off('request', note);
-      assert.ok(asked.length > 0);
-      assert.deepEqual(asked, [...new Set(asked)]);
+  await site.visit({}, async page => {
+    const asked: string[] = [];
+    let streams = 0;
+    await page.goto('about:blank');
+    /* Nothing changes. A page opens a stream again after as long as it waits between questions. */
+    await page.route('**/api/v1/events', route => {
+      streams++;
+      return route.fulfill({ body: 'data: {"cluster":7,"registration":7,"export":7}\n\n' });
     });
+    const note = (one: Request) => one.url().includes('/call/') && asked.push(`${one.url()} ${one.postData()}`);
+    page.on('request', note);
+    await page.goto(`${site.address}/#/alerts`);
+    await until('the page could have asked again', async () => streams > 2);
+    await atRest(page);
+    page.off('request', note);
+    assert.ok(asked.length > 0);
+    assert.deepEqual(asked, [...new Set(asked)]);
+  });
 });

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import {
   ClientDialog,
   hostOf,
@@ -342,8 +342,9 @@ function RegisterStep({
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
   const method = methodOf(registration);
   const tokenless = !method.needs_token;
-  const [confirmedFor, confirmFor] = useState<string>();
-  const confirmed = confirmedFor !== undefined && confirmedFor === appliance?.serial;
+  const [confirmed, setConfirmed] = useState(false);
+  /* What was confirmed of one appliance does not hold for the next. */
+  useLayoutEffect(() => (appliance?.serial ? () => setConfirmed(false) : undefined), [appliance?.serial]);
   const title = t(appliance || !open ? 'step_register_any' : 'step_register');
   const missing = appliance?.serial ? !confirmed && t('register_confirm_first') : t('choose_appliance_first');
   const register = async () => {
@@ -391,11 +392,7 @@ function RegisterStep({
             <div class="gap">
               {method.is_recorded && mayCall('registration.register') && (
                 <label class="tick">
-                  <input
-                    type="checkbox"
-                    checked={confirmed}
-                    onChange={() => confirmFor(confirmed ? undefined : appliance?.serial)}
-                  />
+                  <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
                   {t('register_confirm')}
                 </label>
               )}

@@ -194,7 +194,9 @@ function AddMachine({ onClose }: { onClose: () => void }) {
   const [made, setMade] = useState<{ token: string; token_id: string }>();
   const [earlier, setEarlier] = useState<string[]>([]); /* The nodes that were members before the token was made. */
   const members = cluster.value?.members ?? [];
-  const arrival = members.find(one => one.name === name.trim() && !earlier.includes(one.node_id));
+  const arrival = members.find(
+    one => one.name === name.trim() && one.standing !== 'removed' && !earlier.includes(one.node_id),
+  );
   const joined = arrival?.standing === 'member';
   const isMember = members.some(one => one.name === name.trim() && one.standing === 'member');
   const makeToken = async () => {
