@@ -118,7 +118,8 @@ static bool is_recipient(struct report *report, struct slice address)
     struct search_plan plan = search_plan_all((struct period){0}, "");
     search_plan_add(&plan, (struct search_term){.choices = &choice, .count = 1});
     report->end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX;
-    return message_sample_take(report, plan, (struct message_test){has_accepted, address}).is_found ||
+    return message_sample_take(report, plan, (struct message_test){has_accepted, address})
+               .is_found ||
            clock_monotonic_ms() >= report->end_at_ms;
 }
 

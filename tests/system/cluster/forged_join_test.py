@@ -271,3 +271,17 @@ def test_a_forgotten_joiner_is_turned_away(site: Forging) -> None:
         wait_for("a joining node is let in", lambda: answers() == {HELLO}, 30, PASSING)
         wait_for("who never came is forgotten", lambda: not listed(), 60, PASSING)
     wait_for("every member refuses who was forgotten", lambda: answers() == {TURNED_AWAY}, 30, PASSING)
+
+
+def test_a_registered_node_refuses_without_the_cluster(site: Forging, world: World) -> None:
+    first, joiner = Node(world, "first", site.cloud), Node(world, "joiner", site.cloud)
+    for node in (first, joiner):
+        node.start_alone()
+    first.muster("cluster", "init", "office")
+    token = first.call("cluster.token.create")["token"]
+    first.stop()
+    joiner.muster("registration", "enable", "AMERICAS", "--through", "appliance")
+    joiner.call("registration.register", {"appliance": joiner.serial})
+    for _ in range(2):
+        assert "[registered]" in joiner.muster("cluster", "join", "--yes", "--token-file", "-", secret=token, expect=3)
+        assert joiner.status()["standing"] == "standalone"

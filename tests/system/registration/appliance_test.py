@@ -276,7 +276,8 @@ class Site:
         lines = [one for one in lines if one["command"] == "join_refuse"]
         check_equal("the audit of five attempts", [one["target"] for one in lines],
                     ["d", "d", "d (further refusals with this token are not recorded)"])
-        check_equal("its reason", lines[0]["comment"], "[seen_registered] the appliance esa-d is registered (seen, unproven)")
+        check_equal("its reason", lines[0]["comment"],
+                    "[seen_registered] the appliance esa-d is registered (seen, unproven)")
         contains(self.a.muster("audit", "list", "--method", "join_refuse"), "refused the join of d")
 
     def joining(self) -> None:

@@ -293,6 +293,7 @@ def cases(everything):
     """As the page works with them: the current case follows the person, and an answer that was lost is asked for."""
     vera, oscar = everything["vera"], everything["oscar"]
     check_equal("no current case", oscar.call("case.show")[0], 404)
+    check("there is no method case.create" in str(oscar.call("case.create")[1]), "a method that does not exist")
     new = {"title": "=1+1", "observables": [{"type": "domain", "value": "EVIL.example"}], "current": True,
            "request_id": "AAAAAAAAAAAAAAAAAAAAAA"}
     status, first = oscar.call("case.new", new)
