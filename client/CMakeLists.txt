@@ -242,7 +242,7 @@ add_library(tool STATIC
     muster/doctor/doctor_host.c
     muster/doctor/doctor_outside.c
     muster/doctor/doctor_report.c)
-target_link_libraries(tool PUBLIC client PRIVATE room_flags PkgConfig::JANSSON PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
+target_link_libraries(tool PUBLIC client PRIVATE room_flags PkgConfig::JANSSON ${CMAKE_DL_LIBS})
 target_include_directories(tool PUBLIC muster PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 
 add_program(muster SOURCES muster/muster_main.c USES tool)

@@ -40,7 +40,7 @@ write_command_pages() { # Prints their examples, which the program's own page sh
         # shellcheck disable=SC2086  # Each word is an argument.
         help=$("$program" $words --help)
         write_page "$(echo "$name $words" | tr ' ' -)" '' "$help"
-        printf '%s\n' "$help" | sed -n '/^Example:$/,$p'
+        printf '%s\n' "$help" | sed -n '/^Example:$/,/^$/p'
     done
 }
 

@@ -97,6 +97,7 @@ add_room(protocol
         extract/search_refusal.c
         extract/search_terms.c
         extract/search_text.c
+        extract/message_name.c
         extract/search_value.c
         extract/stix_pattern.c
         extract/text_links.c

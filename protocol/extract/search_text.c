@@ -23,6 +23,7 @@
 #include "base/text.h"
 #include "catalogue/search_text.h"
 #include "finding.h"
+#include "protocol/message_name.h"
 #include "protocol/pivot.h"
 #include "search_alternatives.h"
 #include "search_pattern.h"
@@ -66,6 +67,7 @@ struct reader {
 /* With the no-break space, and the space of Japanese keyboards. */
 static const char *const blanks[] = {" ", "\t", "\r", "\n", "\xc2\xa0", "\xe3\x80\x80", NULL};
 static const char *const quotes[] = {"\"", "“", "”", NULL};
+static const char *const colons[] = {":", "：", NULL};
 static const char *const commas[] = {",", ";", "、", "，", NULL};
 
 /* The size of the mark that stands at `at`; 0 if none does. */
@@ -149,17 +151,24 @@ static const char *find_key(struct slice name, bool has_value)
 static const char *read_key(struct reader *reader)
 {
     const char *word_end = end_of_word(reader->at, reader->end);
-    const char *colon = memchr(reader->at, ':', (size_t)(word_end - reader->at));
-    if (colon == NULL) {
+    const char *colon = reader->at;
+    while (colon < word_end && mark_at(colon, word_end, colons) == 0) {
+        colon++;
+    }
+    if (colon == word_end) {
         return NULL;
     }
     const struct slice name = slice_between(reader->at, colon);
-    const char *key = find_key(name, colon + 1 < word_end);
+    const char *after = colon + mark_at(colon, word_end, colons);
+    const char *key = find_key(name, after < word_end);
+    if (key == NULL && *colon != ':') {
+        return NULL;
+    }
     if ((slice_is_caseless(name, "cc") || slice_is_caseless(name, "bcc")) &&
         memchr(colon, '@', (size_t)(reader->end - colon)) != NULL) {
         key = "to";
     }
-    const char *value = after_blanks(colon + 1, reader->end);
+    const char *value = after_blanks(after, reader->end);
     if (key == NULL && !reader->is_stored &&
         looks_like_key(name, slice_between(colon + 1, word_end))) {
         reader->status = search_key_refuse(name, SEARCH_TEXT_KEYS " since until",
@@ -856,6 +865,13 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
 {
     if (text.size > SEARCH_TEXT_SIZE_MAX || !slice_is_text(text)) {
         return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(SEARCH_TEXT_SIZE_MAX));
+    }
+    /* "mx1:109" can be nothing else. "ESA1:109" looks like "PO:4711", so only a node that knows ESA1 expands it. */
+    struct message_name name;
+    const struct slice expanded = message_name_expand(text, arena, &name);
+    if (expanded.size > 0 && !terms->is_stored && looks_like_key(name.gateway, slice_of("1")) &&
+        !search_key_is_near(name.gateway)) {
+        text = expanded;
     }
     struct token_list list;
     struct status status = list_tokens(arena_copy(arena, text), arena, terms, &list);

@@ -182,10 +182,9 @@ struct status handle_cluster_set(struct call *call, const struct rpc_settings_se
         .type = COMMAND_SETTINGS_SET,
         .body.settings_set = {.voters = in->voters},
     };
-    return call_change(
-        call, &command,
-        "set; the change is applied one member at a time, and `muster cluster status` "
-        "shows the progress");
+    return call_change(call, &command,
+                       "set; the change is applied one member at a time, and `muster status` "
+                       "shows the progress");
 }
 
 /* ---- Removing ---- */

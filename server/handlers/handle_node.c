@@ -206,10 +206,13 @@ static union codec_texts describe_fields(struct call *call, const struct codec *
     struct slice *rows = arena_alloc(&call->arena, codec->field_count, sizeof *rows);
     for (size_t i = 0; i < codec->field_count; i++) {
         const struct codec_field *field = &codec->fields[i];
-        rows[i] = view_text(&call->arena, "%s: %s%s%s (at most %llu)%s", field->name,
-                            kind_name(field->kind), field->of == NULL ? "" : " ",
-                            field->of == NULL ? "" : field->of->name,
-                            (unsigned long long)field->limit, field->optional ? ", optional" : "");
+        const struct slice limit =
+            field->kind == CODEC_BOOL || field->limit == UINT64_MAX
+                ? slice_of("")
+                : view_text(&call->arena, " (at most %llu)", (unsigned long long)field->limit);
+        rows[i] = view_text(&call->arena, "%s: %s%s%s%.*s%s", field->name, kind_name(field->kind),
+                            field->of == NULL ? "" : " ", field->of == NULL ? "" : field->of->name,
+                            SLICE_ARG(limit), field->optional ? ", optional" : "");
     }
     return (union codec_texts){.items = rows, .count = codec->field_count};
 }

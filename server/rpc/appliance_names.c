@@ -12,6 +12,7 @@
 #include "catalogue/search_text.h"
 #include "health/arrivals.h"
 #include "node/daemon.h"
+#include "protocol/message_name.h"
 #include "protocol/methods.h"
 #include "protocol/search_params.h"
 #include "protocol/search_terms.h"
@@ -259,10 +260,25 @@ static bool print_serials(void *resolver, struct slice typed, struct buffer *out
     return found.count > 0;
 }
 
+/* "ESA1:109" names a message if ESA1 is an appliance. Otherwise it stays a value, like "PO:4711". */
+static void expand_message_name(struct resolver *resolver, struct slice *text)
+{
+    struct message_name name;
+    const struct slice expanded = message_name_expand(*text, &resolver->call->arena, &name);
+    if (expanded.size > 0 && !failed(resolver->status) && resolver->names == NULL) {
+        resolver->status = load_names(resolver);
+    }
+    if (expanded.size > 0 && match_names(resolver, name.gateway).count > 0) {
+        *text = expanded;
+        resolver->has_replaced = true;
+    }
+}
+
 static void replace_in_pair(struct resolver *resolver, struct slice key, struct slice *value)
 {
     const struct key_row *row = key_row_get(RECORD_KEY_SERIAL);
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
+        expand_message_name(resolver, value);
         *value = search_text_replace(*value, row->text_name, &resolver->call->arena, resolver,
                                      print_serials);
     } else if (slice_equal(key, slice_of(row->name))) {

@@ -7,6 +7,7 @@
 
 #include "health/views.h"
 #include "node/daemon.h"
+#include "protocol/mail_report.h"
 #include "protocol/methods.h"
 #include "protocol/withheld.h"
 #include "store/command.h"
@@ -65,8 +66,25 @@ static struct status check_export_omit(struct call *call)
     return call_refuse(call, REFUSAL_LEVEL);
 }
 
+/* A leader of 0.8.0 refuses a top list of over 100 rows, as a CSV file asks for. So this node's own copy answers. */
+static struct status keep_long_top(struct call *call)
+{
+    enum { LONG_TOP_LEVEL = 9, SHORT_TOP_MAX = 100 };
+    if (!is_led_below(call, LONG_TOP_LEVEL)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (!failed(status) && ((const struct rpc_top_query *)call->in)->limit > SHORT_TOP_MAX) {
+        call->options.stale = true;
+    }
+    return status;
+}
+
 struct status mixed_check_call(struct call *call)
 {
+    if (call->row == &rpc_methods[RPC_REPORT_TOP]) {
+        return keep_long_top(call);
+    }
     if (call->row == &rpc_methods[RPC_EXPORT_ENABLE]) {
         return check_export_enable(call);
     }

@@ -8,7 +8,7 @@
 
 #include "node/call.h"
 
-/* Refuses a call that a leader of the previous release would misunderstand. */
+/* Refuses a call that a leader of the previous release would misunderstand, or has this node answer it. */
 MUST_USE struct status mixed_check_call(struct call *call);
 
 #endif

@@ -790,7 +790,7 @@ def test_rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.same("the messages of the affected", one.affected("from:mia")["messages"], 1)
     table = one.on_terminal("records", "search", "from:mia").splitlines()
     one.same("the table", (table[0].split(), [line.split()[-1] for line in table[1:]]),
-             (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
+             (["TIME", "MESSAGE", "FROM", "TO", "SUBJECT", "RESULT"], ["delivered"]))
     piped = one.site.run("muster", "records", "search", "from:mia", "--serial", one.serial).splitlines()
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
     one.feed(at(9, *arrives(3, "Order", ANN), "MID 3 ICID 103 To: <gone@corp.example> Rejected by LDAPACCEPT",
@@ -1366,14 +1366,19 @@ def test_another_command(one: Gateway) -> None:
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
-    for words in (("subjet", "re: order"), ("to", f"mailto:{ANN}"), ("order", "Class:incoming clean"), ("sender",)):
+    for words in (("sender", ANN, "subjet", "re: order"), ("sender",)):
         one.site.node.muster("records", "search", *words, expect=2)
     one.feed(at(9, *arrives(2, "The reason why", ANN), *leaves(2)))
-    for words in (("why", "from:mia"), ("why", "To:ann"), ("why", "since:2025-06-01"), ("reason",)):
+    for words in (("why", "from:mia"), ("why", "To:ann"), ("why", "since:2025-06-01"), ("reason",),
+                  ("the", "reason"), ("why", "from：mia"), (f"{one.serial}:2",)):
         found = json.loads(one.site.run("muster", "records", "search", *words, "--serial", one.serial, "-o", "json"))
         one.same(" ".join(words), [row["record"]["mid"] for row in found["records"]], [2])
     for key in ("sender", "from", "recipient"):
         one.site.run("muster", "report", "top", key)
+    one.feed(at(19, *arrives(3, "Policy update", ANN), *leaves(3)))
+    for command in ("records search", "report top sender --since 2025-06-01"):
+        seen = one.on_terminal(*command.split(), "policy", "update")
+        check('1 message found by: subject:"policy update"' in seen, seen)
 
 
 def test_delivered_then_removed(one: Gateway) -> None:
@@ -1574,7 +1579,7 @@ def test_scanned_before_the_upgrade(world: World) -> None:
 def test_top_list_says_what_it_counts(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", BOB), *leaves(1)))
     top = ("report", "top", "sender", "--since", "2020-03-10")
-    one.same("a share is explained", "A share is of the row's mail" in one.on_terminal(*top, "subject:order"), True)
-    one.same("no share is explained", "A share" in one.on_terminal(*top), False)
+    one.same("a share", "1 of 1, 100 %" in one.on_terminal(*top, "subject:order"), True)
+    one.same("no columns of zeros", "THREATS" in one.on_terminal(*top), False)
     empty = one.on_terminal(*top, "--until", "2020-03-11")
     one.same(empty, "No top entries from 2020-03-10 00:00:00 until 2020-03-12 00:00:00." in empty, True)

@@ -131,7 +131,6 @@ BEGIN {
     homes["qrencode\\.h"] = "server/handlers/"
     homes["gumbo\\.h"] = "client/mime/"
     homes["confuse\\.h"] = "server/node/"
-    homes["libsmartcols"] = "client/muster/"
     homes["microhttpd"] = "client/web/"
 }
 

@@ -128,7 +128,7 @@ test('since: and until: become the period, in days of the browser', () => {
   const day = (date: number) => new Date(2026, 2, date).toISOString();
   const period = { from: day(30), until: day(31) };
   assert.deepEqual(queryOfText('since:yesterday to:ann until:yesterday', now), { q: 'to:ann', ...period });
-  assert.deepEqual(queryOfText('from：ben "to：x" Re：x', now), { q: 'from:ben "to：x" Re：x' });
+  assert.deepEqual(queryOfText('from：ben since：7d', now), queryOfText('from：ben since:7d', now));
   assert.deepEqual(queryOfText('since:today until:yesterday', now), { q: 'since:today until:yesterday' });
   assert.deepEqual(queryOfText('until:2026-03-30 since:2026-03-30', now), { q: '', ...period });
   assert.equal(queryOfText('until:2026-03-30T08:00:00Z', now).until, '2026-03-30T08:00:00.000Z');

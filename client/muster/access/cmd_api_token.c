@@ -42,7 +42,7 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
         {"EXPIRED", "expired", COLUMN_YES_NO},
         {"CREATED", "created_at_ms", COLUMN_TIME},
         {"BY", "created_by", COLUMN_TEXT},
-        {"USED", "used_at_ms", COLUMN_TIME},
+        {"USED", "used_at_ms", COLUMN_AGE},
     };
     const struct rpc_api_tokens *tokens = result;
     (void)compact;

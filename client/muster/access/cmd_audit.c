@@ -45,10 +45,10 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
 static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool continues)
 {
     static const struct column screen[] = {
-        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
+        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_AGE},
         {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
         {"COMMAND", "command", COLUMN_TEXT},   {"ACTION", "target", COLUMN_TEXT},
-        {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
+        {"RESULT", "outcome", COLUMN_WHOLE},   {"COMMENT", "comment", COLUMN_TEXT},
     };
     if (cli->csv) {
         struct buffer text = {0};

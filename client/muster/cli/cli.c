@@ -40,7 +40,7 @@ static const struct explanation explanations[] = {
      "run it as root on the node (the group muster may read), or with a user's certificate "
      "that has the required role"},
     {RPC_NO_QUORUM, "no quorum",
-     "bring voters back (`muster cluster status --stale` shows which are missing)"},
+     "bring voters back (`muster status --stale` shows which are missing)"},
     {RPC_UNREACHABLE, "not reachable",
      "check that musterd is running (systemctl status musterd), or name it with --socket or "
      "--address; a new host needs `muster setup`, `muster setup --join -` or `muster setup "

@@ -84,6 +84,7 @@ struct cli_command {
     const char *example;
     const struct cli_option *options; /* CLI_OPTIONS(...); NULL: only the global ones. */
     bool has_exact_verb;              /* Its verb's synonym would mislead (cli_aliases.h). */
+    bool is_hidden; /* Plumbing or a double, which only `muster help all` and the reference list. */
     int (*run)(struct cli *cli);
 };
 

@@ -196,7 +196,8 @@ static void offer_commands(const struct line *line)
 {
     size_t size = strlen(line->words);
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {
-        if (strncmp(cli_command_at(i)->words, line->words, size) == 0) {
+        if (strncmp(cli_command_at(i)->words, line->words, size) == 0 &&
+            (size > 0 || !cli_command_at(i)->is_hidden)) {
             offer(line, first_word(cli_command_at(i)->words + size));
         }
     }

@@ -96,12 +96,13 @@ static size_t word_size(const char *words)
     return strcspn(words, " ");
 }
 
-/* The first command that begins with the first of these words; NULL if there is none. */
+/* The first command that help shows and that begins with the first of these words; NULL if there is none. */
 static const struct cli_command *find_first(const char *words)
 {
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {
         const char *other = cli_command_at(i)->words;
-        if (word_size(other) == word_size(words) && strncmp(other, words, word_size(words)) == 0) {
+        if (!cli_command_at(i)->is_hidden && word_size(other) == word_size(words) &&
+            strncmp(other, words, word_size(words)) == 0) {
             return cli_command_at(i);
         }
     }
@@ -161,9 +162,10 @@ void cli_help_overview(FILE *out)
 void cli_help_list(FILE *out, const char *words)
 {
     size_t size = strlen(words);
+    const bool lists_hidden = find_first(words) == NULL;
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {
         const struct cli_command *command = cli_command_at(i);
-        if (strncmp(command->words, words, size) == 0) {
+        if (strncmp(command->words, words, size) == 0 && (lists_hidden || !command->is_hidden)) {
             (void)fprintf(out, "  muster %s%s%s\n", command->words,
                           command->arguments.usage != NULL ? " " : "",
                           command->arguments.usage != NULL ? command->arguments.usage : "");

@@ -7,7 +7,6 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <libsmartcols.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,9 +15,9 @@
 #include <unistd.h>
 #include <wchar.h>
 
-#include "base/alloc.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "cli_terms.h"
@@ -195,11 +194,16 @@ static const char *number_text(uint64_t number, enum column_format format,
                                char room[OUTPUT_TEXT_SIZE])
 {
     switch (format) {
+    case COLUMN_AGE:
     case COLUMN_TIME: return output_time(number, room);
     case COLUMN_ZONE: return csv_zone_text((struct csv_zone){.is_local = true}, number, room);
     case COLUMN_SPAN: return output_span(number, room);
+    case COLUMN_TALLY:
     case COLUMN_COUNT: return number == UINT64_MAX ? "?" : output_count(number, room);
     case COLUMN_TEXT:
+    case COLUMN_WHOLE:
+    case COLUMN_ADDRESS:
+    case COLUMN_WRAPPED:
     case COLUMN_YES_NO: break;
     }
     (void)snprintf(room, OUTPUT_TEXT_SIZE, "%llu", (unsigned long long)number);
@@ -237,7 +241,8 @@ static const char *screen_text(struct arena *arena, const struct codec *codec, c
 static bool is_right(const struct codec *codec, const struct column *column)
 {
     const struct codec_field *field = field_of(codec, column->field);
-    return field != NULL && field->kind == CODEC_U64 && column->format != COLUMN_TIME;
+    return field != NULL && field->kind == CODEC_U64 && column->format != COLUMN_TIME &&
+           column->format != COLUMN_AGE;
 }
 
 struct codec output_extend(const struct codec *codec, const struct codec_field *more, size_t count,
@@ -317,11 +322,13 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
     return output_csv_rows(codec, list, columns, column_count);
 }
 
+/* ---- Tables in columns ---- */
+
 /* Columns of a table that a narrow terminal does without, the first one first. */
 static const char *const spare[] = {
-    "FINGERPRINT", "ID",        "SERIAL",  "PEER ADDRESS", "ORIGIN",  "SINCE",
-    "CREATED",     "CLIENT ID", "VERSION", "LAST CONTACT", "COMMAND", "COMMENT",
-    "ADDRESS",     "REGION",    "EXPORT",  "RAISED",
+    "FINGERPRINT", "ID",      "SERIAL",    "PEER ADDRESS", "ORIGIN",
+    "SINCE",       "CREATED", "CLIENT ID", "VERSION",      "LAST CONTACT",
+    "COMMAND",     "COMMENT", "ADDRESS",   "REGION",       "EXPORT",
 };
 
 /* How many columns of the terminal a text takes, up to `width_max`; `*size` gets the bytes that fit. */
@@ -344,21 +351,10 @@ static size_t text_width(const char *text, size_t width_max, size_t *size)
     return width;
 }
 
-static size_t column_width(const struct codec *codec, const struct codec_list *list,
-                           const struct column *column)
+static size_t width_of(const char *text)
 {
-    struct arena arena = {0};
-    size_t width = strlen(column->title);
-    for (size_t i = 0; i < list->count; i++) {
-        char room[OUTPUT_TEXT_SIZE];
-        size_t size;
-        size_t needed = text_width(
-            screen_text(&arena, codec, (char *)list->items + i * codec->size, column, room),
-            SIZE_MAX, &size);
-        width = needed > width ? needed : width;
-    }
-    arena_release(&arena);
-    return width;
+    size_t size;
+    return text_width(text, SIZE_MAX, &size);
 }
 
 static size_t terminal_width(void)
@@ -367,111 +363,189 @@ static size_t terminal_width(void)
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
 
-#define CUT_WIDTH_MIN 8U /* What is cut keeps so many characters. */
+/* A wider cell pushes the rest of its row aside, so that one huge cell does not pad all rows of a pipe. */
+#define PADDED_WIDTH_MAX 200U
 
-/* What a terminal has room for. */
-struct fitting {
-    struct column columns[COLUMNS_MAX];
-    size_t widths[COLUMNS_MAX];
-    bool cut[COLUMNS_MAX]; /* At its end. */
-    size_t count;
+struct table_column {
+    struct column column;
+    /* The title, and then a text for each row. */
+    const char **cells;
+    size_t width;
+    bool is_right;
+    bool is_hidden;
+    bool is_narrowed;
 };
 
-/* The width that is gained. */
-static size_t leave_out(struct fitting *fitting, const char *title)
+struct table {
+    const struct codec *codec;
+    const struct codec_list *list;
+    struct table_column columns[COLUMNS_MAX];
+    size_t count;
+    struct arena arena;
+};
+
+static void fill_column(struct table *table, struct table_column *one, bool shows_age,
+                        size_t width_max)
 {
-    size_t i = 1;
-    while (i < fitting->count && strcmp(fitting->columns[i].title, title) != 0) {
-        i++;
+    const size_t offset = field_of(table->codec, one->column.field)->offset;
+    one->cells = arena_alloc(&table->arena, table->list->count + 1, sizeof *one->cells);
+    one->cells[0] = one->column.title;
+    one->width = width_of(one->column.title);
+    for (size_t i = 0; i < table->list->count; i++) {
+        const char *message = (const char *)table->list->items + i * table->codec->size;
+        char room[OUTPUT_TEXT_SIZE];
+        const char *text = screen_text(&table->arena, table->codec, message, &one->column, room);
+        if (shows_age && strcmp(text, "-") != 0) {
+            text = output_ago(*(const uint64_t *)(const void *)(message + offset), room);
+        }
+        one->cells[i + 1] = text == room ? output_safe(&table->arena, slice_of(text)) : text;
+        const size_t width = width_of(text);
+        one->width = width <= width_max ? number_max(one->width, width) : one->width;
     }
-    if (i >= fitting->count) {
+}
+
+static bool has_only(const struct table *table, const struct table_column *one, const char *text)
+{
+    size_t row = table->list->count;
+    while (row > 0 && strcmp(one->cells[row], text) == 0) {
+        row--;
+    }
+    return row == 0;
+}
+
+static bool fits(const struct table *table, size_t room)
+{
+    size_t width = 0;
+    for (const struct table_column *one = table->columns; one < table->columns + table->count;
+         one++) {
+        width += one->is_hidden ? 0 : one->width + 1;
+    }
+    return width <= room + 1;
+}
+
+/* The column with the highest claim gives up a character; 0 if this one cannot. So a text with 12 characters stands
+ * beside an address with 18, and a reason with 24. The first column names its row, and is not cut. */
+static size_t narrowing_claim(const struct table_column *one, bool is_first)
+{
+    const enum column_format format = one->column.format;
+    const size_t width_min = format == COLUMN_TEXT ? 8 : 16;
+    if (one->is_hidden || one->is_right || (is_first && format != COLUMN_WRAPPED) ||
+        one->width <= number_max(width_min, strlen(one->column.title))) {
         return 0;
     }
-    size_t gained = fitting->widths[i] + 1;
-    fitting->count--;
-    memmove(&fitting->columns[i], &fitting->columns[i + 1],
-            (fitting->count - i) * sizeof(fitting->columns[0]));
-    memmove(&fitting->widths[i], &fitting->widths[i + 1],
-            (fitting->count - i) * sizeof(fitting->widths[0]));
-    return gained;
+    return one->width * (format == COLUMN_TEXT      ? 6
+                         : format == COLUMN_ADDRESS ? 4
+                         : format == COLUMN_WRAPPED ? 3
+                                                    : 0);
 }
 
-/* The widest text that can be cut; 0, the first column, which stays whole: none. */
-static size_t find_widest(const struct codec *codec, const struct fitting *fitting)
+static bool narrow_one(struct table *table)
 {
-    size_t widest = 0;
-    for (size_t i = 1; i < fitting->count; i++) {
-        bool can = fitting->widths[i] > strlen(fitting->columns[i].title) &&
-                   fitting->columns[i].format == COLUMN_TEXT &&
-                   !is_right(codec, &fitting->columns[i]) && fitting->widths[i] > CUT_WIDTH_MIN;
-        if (can && (widest == 0 || fitting->widths[i] > fitting->widths[widest])) {
-            widest = i;
+    struct table_column *chosen = NULL;
+    size_t highest = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        const size_t claim = narrowing_claim(&table->columns[i], i == 0);
+        chosen = claim > highest ? &table->columns[i] : chosen;
+        highest = number_max(highest, claim);
+    }
+    if (chosen != NULL) {
+        chosen->width--;
+        chosen->is_narrowed = true;
+    }
+    return chosen != NULL;
+}
+
+/* What says least goes first: zeros, then empty columns and exact times, then spare columns, then parts of texts. */
+static void fit(struct table *table, size_t room)
+{
+    struct table_column *const end = table->columns + table->count;
+    for (struct table_column *one = table->columns; one < end; one++) {
+        one->is_hidden = one->column.format == COLUMN_TALLY && has_only(table, one, "0");
+    }
+    const bool is_tight = !fits(table, room);
+    for (struct table_column *one = table->columns; is_tight && one < end; one++) {
+        one->is_hidden = one->is_hidden || has_only(table, one, "");
+        if (one->column.format == COLUMN_AGE) {
+            fill_column(table, one, true, SIZE_MAX);
         }
     }
-    return widest;
-}
-
-/* Columns are left out first; then long texts are cut. */
-static void fit(const struct codec *codec, const struct codec_list *list, struct fitting *fitting)
-{
-    size_t room = terminal_width() + 1;
-    size_t width = 0;
-    for (size_t i = 0; i < fitting->count; i++) {
-        fitting->widths[i] = column_width(codec, list, &fitting->columns[i]);
-        width += fitting->widths[i] + 1;
-    }
-    for (size_t k = 0; k < COUNT(spare) && width > room; k++) {
-        width -= leave_out(fitting, spare[k]);
-    }
-    for (size_t i = find_widest(codec, fitting); width > room && i != 0;
-         i = find_widest(codec, fitting)) {
-        fitting->cut[i] = true;
-        fitting->widths[i]--;
-        width--;
-    }
-}
-
-/* A text that is cut ends in an ellipsis: half an address must not look like a whole one. */
-static int set_cut(struct libscols_line *line, size_t i, const char *text, size_t width)
-{
-    size_t size;
-    if (text_width(text, SIZE_MAX, &size) <= width) {
-        return scols_line_set_data(line, i, text);
-    }
-    (void)text_width(text, width - 1, &size);
-    char *cut = alloc_try_print("%.*s\u2026", (int)size, text);
-    int error = cut == NULL ? -1 : scols_line_set_data(line, i, cut);
-    free(cut);
-    return error;
-}
-
-static int add_columns(struct libscols_table *table, const struct codec *codec,
-                       const struct fitting *fitting)
-{
-    for (size_t i = 0; i < fitting->count; i++) {
-        const struct column *column = &fitting->columns[i];
-        int flags = is_right(codec, column) ? SCOLS_FL_RIGHT : 0;
-        if (scols_table_new_column(table, column->title, 0, flags) == NULL) {
-            return -1;
+    for (size_t k = 0; k < COUNT(spare) && !fits(table, room); k++) {
+        for (struct table_column *one = table->columns + 1; one < end; one++) {
+            one->is_hidden = one->is_hidden || strcmp(one->column.title, spare[k]) == 0;
         }
     }
-    return 0;
+    while (!fits(table, room) && narrow_one(table)) {
+    }
 }
 
-static int add_row(struct libscols_table *table, const struct codec *codec, const void *message,
-                   const struct fitting *fitting)
+/* Take the part of `*rest` that stands on this line. An ellipsis marks a cut, because half an address must not look
+ * like a whole one. */
+static const char *take_line(struct arena *arena, const struct table_column *one, const char **rest)
 {
-    struct arena arena = {0};
-    struct libscols_line *line = scols_table_new_line(table, NULL);
-    int error = line == NULL ? -1 : 0;
-    for (size_t i = 0; error == 0 && i < fitting->count; i++) {
-        char room[OUTPUT_TEXT_SIZE];
-        const char *text = screen_text(&arena, codec, message, &fitting->columns[i], room);
-        error = fitting->cut[i] ? set_cut(line, i, text, fitting->widths[i])
-                                : scols_line_set_data(line, i, text);
+    const char *text = *rest;
+    size_t width = width_of(text);
+    size_t size = 0;
+    *rest = "";
+    if (!one->is_narrowed || width <= one->width) {
+        return text;
     }
-    arena_release(&arena);
-    return error;
+    if (one->column.format == COLUMN_WRAPPED) {
+        (void)text_width(text, one->width, &size);
+        const char *blank = memrchr(text, ' ', size + 1);
+        size = blank != NULL && blank > text ? (size_t)(blank - text) : size;
+        *rest = text + size + strspn(text + size, " ");
+        return output_safe(arena, (struct slice){text, size});
+    }
+    char *cut = arena_alloc(arena, strlen(text) + sizeof "\u2026", 1);
+    if (one->column.format != COLUMN_ADDRESS) {
+        (void)text_width(text, one->width - 1, &size);
+        memcpy(mempcpy(cut, text, size), "\u2026", sizeof "\u2026");
+        return cut;
+    }
+    /* A wide character at the edge goes whole. */
+    for (size_t dropped = width - one->width + 1; width >= one->width; dropped++) {
+        width = width_of(text) - text_width(text, dropped, &size);
+    }
+    memcpy(stpcpy(cut, "\u2026"), text + size, strlen(text + size) + 1);
+    return cut;
+}
+
+/* A byte that is no printable character appears as "\xff", as text_width() counts it. */
+static void print_cell(const char *text)
+{
+    while (*text != '\0') {
+        wchar_t code = 0;
+        const int bytes = mbtowc(&code, text, strnlen(text, MB_CUR_MAX));
+        const bool is_printable = bytes > 0 && wcwidth(code) >= 0;
+        for (const char *end = text + (bytes > 0 ? bytes : 1); text < end; text++) {
+            (void)(is_printable ? putchar(*text) : printf("\\x%02x", (unsigned char)*text));
+        }
+    }
+}
+
+/* True if a cell continues on the next line. */
+static bool print_line(struct table *table, const char *rests[COLUMNS_MAX])
+{
+    bool continues = false;
+    size_t blanks = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        const struct table_column *one = &table->columns[i];
+        if (one->is_hidden) {
+            continue;
+        }
+        const char *text = take_line(&table->arena, one, &rests[i]);
+        const size_t padding = one->width - number_min(one->width, width_of(text));
+        blanks += one->is_right ? padding : 0;
+        if (*text != '\0') {
+            (void)printf("%*s", (int)blanks, "");
+            print_cell(text);
+            blanks = 0;
+        }
+        blanks += 1 + (one->is_right ? 0 : padding);
+        continues = continues || *rests[i] != '\0';
+    }
+    (void)putchar('\n');
+    return continues;
 }
 
 void output_hide(const struct cli *cli, const char *field, struct column *columns, size_t *count)
@@ -495,24 +569,27 @@ int output_list(const struct cli *cli, const struct codec *codec, const struct c
         (void)printf("%s\n", otherwise);
         return 0;
     }
-    struct fitting fitting = {.count = column_count};
-    bool narrow = cli->terminal && !cli->wide;
+    struct table table = {.codec = codec, .list = list, .count = column_count};
     assert(column_count <= COLUMNS_MAX);
-    memcpy(fitting.columns, columns, column_count * sizeof(*columns));
-    if (narrow) {
-        fit(codec, list, &fitting);
+    for (size_t i = 0; i < column_count; i++) {
+        table.columns[i] =
+            (struct table_column){.column = columns[i], .is_right = is_right(codec, &columns[i])};
+        fill_column(&table, &table.columns[i], false,
+                    output_is_fitted(cli) ? SIZE_MAX : PADDED_WIDTH_MAX);
     }
-    struct libscols_table *table = scols_new_table();
-    int error = table == NULL ? -1 : add_columns(table, codec, &fitting);
-    for (size_t i = 0; error == 0 && i < list->count; i++) {
-        error = add_row(table, codec, (char *)list->items + i * codec->size, &fitting);
+    if (output_is_fitted(cli)) {
+        fit(&table, terminal_width());
     }
-    if (error == 0) {
-        (void)scols_table_set_termforce(table, SCOLS_TERMFORCE_NEVER);
-        error = scols_print_table(table);
+    for (size_t row = 0; row <= list->count; row++) {
+        const char *rests[COLUMNS_MAX] = {0};
+        for (size_t i = 0; i < column_count; i++) {
+            rests[i] = table.columns[i].cells[row];
+        }
+        while (print_line(&table, rests)) {
+        }
     }
-    scols_unref_table(table);
-    return error == 0 ? 0 : cli_explain_status(cli, fail(STATUS_NO_MEMORY, "print the table"));
+    arena_release(&table.arena);
+    return 0;
 }
 
 int output_facts(const struct cli *cli, const struct codec *codec, const void *message,
@@ -527,7 +604,8 @@ int output_facts(const struct cli *cli, const struct codec *codec, const void *m
     for (size_t i = 0; i < column_count; i++) {
         char room[OUTPUT_TEXT_SIZE];
         const char *text = screen_text(&arena, codec, message, &columns[i], room);
-        bool empty = text[0] == '\0' || (columns[i].format == COLUMN_TIME && text[0] == '-');
+        bool empty = text[0] == '\0' || (columns[i].format == COLUMN_TIME && text[0] == '-') ||
+                     (columns[i].format == COLUMN_TALLY && text[0] == '0');
         if (columns[i].format == COLUMN_COUNT && text[0] == '?') {
             text = "unknown";
         }

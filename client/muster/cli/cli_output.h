@@ -1,5 +1,5 @@
 /*
- * How `muster` shows things: tables (libsmartcols), JSON (json_view.h), times, spans, counts and
+ * How `muster` shows things: tables, JSON (json_view.h), times, spans, counts and
  * colours. Whatever came from outside is made harmless for terminals.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -9,13 +9,19 @@
 
 #include "cli.h"
 
+/* The format also says what a column gives up if the terminal is too narrow. Pipes, files and -o wide get everything. */
 enum column_format {
-    COLUMN_TEXT,   /* As it is; numbers as digits. */
-    COLUMN_TIME,   /* Local time; "-" if there is none. */
-    COLUMN_ZONE,   /* The local zone at that time: "UTC+01:00". */
-    COLUMN_SPAN,   /* "3 s", "never". */
-    COLUMN_COUNT,  /* "1,234" */
-    COLUMN_YES_NO, /* "yes" or empty. */
+    COLUMN_TEXT,    /* As it is; numbers as digits. A text loses its end. */
+    COLUMN_WHOLE,   /* A text that is never cut, such as a result. */
+    COLUMN_ADDRESS, /* A text that loses its beginning, because look-alikes differ in the domain. */
+    COLUMN_WRAPPED, /* A text that continues on further lines, such as a reason. */
+    COLUMN_TIME,    /* Local time; "-" if there is none. */
+    COLUMN_AGE,     /* A time that becomes "3 h ago". */
+    COLUMN_ZONE,    /* The local zone at that time: "UTC+01:00". */
+    COLUMN_SPAN,    /* "3 s", "never". */
+    COLUMN_COUNT,   /* "1,234" */
+    COLUMN_TALLY,   /* A count that no terminal shows if it is zero in every row. */
+    COLUMN_YES_NO,  /* "yes" or empty. */
 };
 
 struct column {
@@ -23,6 +29,12 @@ struct column {
     const char *field; /* Name of the message's field. */
     enum column_format format;
 };
+
+/* Whether a person reads the output, in a table that fits the terminal. */
+static inline bool output_is_fitted(const struct cli *cli)
+{
+    return cli->terminal && !cli->wide && !cli->csv && !cli->json;
+}
 
 /* A table on stdout, or what `otherwise` says if the list is empty. With -o csv as such, made safe for
  * spreadsheets. */

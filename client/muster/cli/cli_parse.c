@@ -15,6 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "cli_aliases.h"
 #include "cli_help.h"
 #include "cli_slips.h"
@@ -165,20 +166,17 @@ static bool is_join_token(const char *word)
            word[family_size + 1] == '.';
 }
 
-/* The error comes last, where it is seen. */
 static _Noreturn void refuse_word(const char *words, const char *word)
 {
     const char *space = words[0] == '\0' ? "" : " ";
     char guess[CLI_HELP_WORD_SIZE];
     cli_help_guess(words, word, guess);
-    if (guess[0] == '\0' && words[0] != '\0') {
-        cli_help_list(stderr, words);
-    }
     (void)fprintf(stderr, "muster: there is no command \"%s%s%.40s\"\n", words, space, word);
     if (guess[0] != '\0') {
         (void)fprintf(stderr, "  did you mean: muster %s%s%s\n", words, space, guess);
+    } else {
+        (void)fprintf(stderr, "  how to fix: muster help%s%s\n", space, words);
     }
-    (void)fprintf(stderr, "  how to fix: muster help%s%s\n", space, words);
     exit(CLI_EXIT_USAGE);
 }
 
@@ -386,27 +384,46 @@ static const struct argp_option *make_options(struct cli *cli)
     return rows;
 }
 
-/* The summary, and after argp's "\v" what follows the options. deploy/make_man.awk reads this form. */
+/* The summary and the example, and after argp's "\v" what follows the options. deploy/make_man.awk reads this form. */
 static const char *make_doc(struct cli *cli)
 {
     struct buffer doc = {0};
-    buffer_print(&doc, "%s\vExample:", cli->command->summary);
+    buffer_print(&doc, "%s\n\nExample:", cli->command->summary);
     for (const char *line = cli->command->example; *line != '\0';) {
         const size_t size = strcspn(line, "\n");
         buffer_print(&doc, "\n  %s %.*s", line[0] == ' ' ? " " : "$", (int)size, line);
         line += size + (line[size] == '\n');
     }
+    buffer_print(
+        &doc, "\vEvery command also takes -o (--output) table|wide|json|csv, --socket, --address, "
+              "--certificate, --key, --ca, --timeout, --stale and --comment. See: muster help all");
     buffer_append(&doc, "", 1);
     const char *text = arena_copy(&cli->arena, buffer_slice(&doc)).data;
     buffer_release(&doc);
     return text;
 }
 
+/* The same parser, whose options do not bury a command's own in its help. */
+static struct argp make_hidden_globals(struct cli *cli)
+{
+    struct argp_option *rows =
+        arena_alloc(&cli->arena, COUNT(cli_parse_global_options), sizeof *rows);
+    size_t used = 0;
+    for (size_t i = 0; i < COUNT(cli_parse_global_options); i++) {
+        if (cli_parse_global_options[i].name != NULL) {
+            rows[used] = cli_parse_global_options[i];
+            rows[used++].flags |= OPTION_HIDDEN;
+        }
+    }
+    return (struct argp){.options = rows, .parser = parse_global};
+}
+
 /* argv[0] and what follows the command's words, with the options that stood between them left out:
  * they have been taken. */
 static void read_arguments(struct cli *cli, int argc, char **argv, int first)
 {
-    static const struct argp_child children[] = {{&global_argp, 0, NULL, 0}, {0}};
+    const struct argp globals = make_hidden_globals(cli);
+    const struct argp_child children[] = {{&globals, 0, NULL, 0}, {0}};
     struct argp argp = {.options = make_options(cli),
                         .parser = parse_command,
                         .args_doc = cli->command->arguments.usage,

@@ -47,13 +47,13 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
                                       .value = cli_argument(cli, i + 1)};
         if (!record_key_kind_parse(pair.key, &kind)) {
             (void)cli_usage(cli,
-                            "KEY is one of" KEY_PAIR_NAMES ", not %.40s; "
-                            "a TEXT has colons, as in to:ann, or is put in quotes",
+                            "%.40s is no field; write each criterion with a colon, as in to:ann",
                             output_safe(&cli->arena, pair.key));
             return false;
         }
         if (i + 1 == cli->argument_count) {
-            (void)cli_usage(cli, "a KEY needs a VALUE");
+            (void)cli_usage(cli, "write %s:VALUE for the field, or subject:%s for the word",
+                            cli->arguments[i], cli->arguments[i]);
             return false;
         }
         if (may_be_defanged(kind, cli->arguments[i + 1])) {
@@ -75,33 +75,30 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Like `To:ann`, or the mistyped `sendr:ann`; not like a link or `re: order`. Only a key in lower case
- * gets the quotes of its value back. */
-static bool has_key(const char *argument)
+static bool is_key(const struct cli *cli, size_t index)
 {
-    const struct slice name = {argument, strcspn(argument, ":")};
-    const char *colon = argument + name.size;
-    if (name.size == 0 || *colon != ':' || colon[1] == '/' || colon[1] == ' ' ||
-        slice_equal(name, slice_of("mailto"))) {
-        return false;
-    }
-    return strspn(argument, "abcdefghijklmnopqrstuvwxyz_256") == name.size ||
-           (key_row_find_in_text(name) != NULL && strchr(colon, ' ') == NULL);
+    enum record_key_kind kind;
+    return record_key_kind_parse(cli_argument(cli, index), &kind);
 }
 
-/* `sendr ann` is a mistyped pair, and no text. `reason` alone stays a text, as before it was a key. */
+/* `policy update` is a pair, and `policy update required` a text. `sender ann@example.com sbject x` is a mistyped pair,
+ * because it has more than words. `reason` alone stays a text, as before it was a key. */
 static bool has_pairs(const struct cli *cli)
 {
     enum record_key_kind kind;
-    if (cli->argument_count == 0) {
-        return true;
+    if (!record_key_kind_parse(cli_argument(cli, 0), &kind)) {
+        return cli->argument_count == 0;
     }
-    const char *first = cli->arguments[0];
-    if (record_key_kind_parse(slice_of(first), &kind)) {
-        return cli->argument_count > 1 || key_row_get(kind)->level < MESSAGE_ROUTE_LEVEL;
+    if (cli->argument_count == 1) {
+        return key_row_get(kind)->level < MESSAGE_ROUTE_LEVEL;
     }
-    return cli->argument_count > 1 && strcmp(first, "not") != 0 && !has_key(cli->arguments[1]) &&
-           first[strspn(first, "abcdefghijklmnopqrstuvwxyz_")] == '\0';
+    bool is_paired = cli->argument_count % 2 == 0;
+    bool has_value = false;
+    for (size_t i = 1; i < cli->argument_count; i++) {
+        is_paired = is_paired && (i % 2 == 1 || is_key(cli, i));
+        has_value = has_value || (i == 1 && strpbrk(cli->arguments[i], "@./") != NULL);
+    }
+    return is_paired || has_value;
 }
 
 /* The shell has taken the quotes off `file:"a b.pdf"`, if that is one argument of several. */

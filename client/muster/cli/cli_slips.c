@@ -66,7 +66,7 @@ static const char *find_nearest(const struct options *options, const char *name)
     return nearest;
 }
 
-/* Such a command's usage is "[TEXT]...", "TEXT...", "[SEARCH]..." or "[TEXT | KEY VALUE]...". */
+/* Such a command's usage is "[TEXT]...", "TEXT..." or "[SEARCH]...". */
 static const struct key_row *find_field(const struct cli_command *command, struct slice name)
 {
     const struct slice usage = slice_of(command == NULL ? "" : command->arguments.usage);

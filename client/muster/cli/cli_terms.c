@@ -36,12 +36,11 @@ static const struct {
     const char *title;
     const char *csv_title;
 } titles[] = {
-    {"heard", "LAST CONTACT", "HEARD"},   {"why", "NO VERDICT BECAUSE", "WHY NONE"},
-    {"at_ms", "FETCHED", "ASKED"},        {"title", "DESCRIPTION", "DOES"},
-    {"refused", "REJECTED", "REFUSED"},   {"undelivered", "UNEXPORTED", "UNDELIVERED"},
-    {"given", "KEY SENT", "GIVEN"},       {"held", "KEY CONFIRMED", "HOLDS"},
-    {"silent", "UNREACHABLE", "SILENT"},  {"says", "RESPONSE", "SAYS"},
-    {"disposition", "OUTCOME", "RESULT"},
+    {"heard", "LAST CONTACT", "HEARD"},  {"why", "NO VERDICT BECAUSE", "WHY NONE"},
+    {"at_ms", "FETCHED", "ASKED"},       {"title", "DESCRIPTION", "DOES"},
+    {"refused", "REJECTED", "REFUSED"},  {"undelivered", "UNEXPORTED", "UNDELIVERED"},
+    {"given", "KEY SENT", "GIVEN"},      {"held", "KEY CONFIRMED", "HOLDS"},
+    {"silent", "UNREACHABLE", "SILENT"}, {"says", "RESPONSE", "SAYS"},
 };
 
 struct slice terms_on_screen(const char *field, struct slice value)

@@ -68,7 +68,7 @@ static void print_report(struct cli *cli, const struct rpc_probe *probe)
     const struct rpc_probe_row *questions = probe->questions.items;
     struct arena *arena = &cli->arena;
     (void)printf("muster %s, region %s\n\n%-8s %-30s %4s %6s  NOTE\n",
-                 output_safe(arena, probe->version), output_safe(arena, probe->region), "OUTCOME",
+                 output_safe(arena, probe->version), output_safe(arena, probe->region), "RESULT",
                  "CALL", "HTTP", "MS");
     for (size_t i = 0; i < probe->calls.count; i++) {
         char status[24] = "-";

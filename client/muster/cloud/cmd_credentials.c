@@ -68,7 +68,7 @@ static int show_credentials(struct cli *cli, const void *result, bool compact)
         {"REGION", "region", COLUMN_TEXT},
         {"SELECTED", "selected", COLUMN_YES_NO},
         {"VERIFIED", "verified_at_ms", COLUMN_TIME},
-        {"ERROR", "error", COLUMN_TEXT},
+        {"ERROR", "error", COLUMN_WRAPPED},
         {"ORGANISATION", "organisation", COLUMN_TEXT},
     };
     const struct rpc_credentials *list = result;

@@ -68,9 +68,8 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
         {"serial", "serial", COLUMN_TEXT},
         {"device", "device_id", COLUMN_TEXT},
         {"tenant", "tenant", COLUMN_TEXT},
-        {"epoch", "epoch", COLUMN_TEXT},
         {"since", "since_ms", COLUMN_TIME},
-        {"attempt", "attempt", COLUMN_TEXT},
+        {"attempt", "attempt", COLUMN_TALLY},
         {"next try", "next_try_ms", COLUMN_TIME},
         {"error code", "error_code", COLUMN_TEXT},
         {"error", "error", COLUMN_TEXT},
@@ -84,6 +83,9 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
     }
     struct rpc_registration shown = *(const struct rpc_registration *)result;
     shown.verified = slice_of(way_verification(shown.verified));
+    if (slice_equal(shown.appliance, shown.serial)) {
+        shown.appliance.size = 0;
+    }
     int exit_code = output_facts(cli, &rpc_registration_codec, &shown, columns, COUNT(columns));
     if (!cli->csv) {
         print_doubts(cli, &shown);
@@ -620,6 +622,7 @@ const struct cli_command registration_commands[] = {
 const struct cli_command cloudserviceconfig_commands[] = {
     {
         .words = "cloudserviceconfig status",
+        .is_hidden = true,
         .summary = registration_status_summary,
         .example = "muster cloudserviceconfig status",
         .options = CLI_OPTIONS(CLI_OPTION_WATCH),
@@ -627,6 +630,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     },
     {
         .words = "cloudserviceconfig enable",
+        .is_hidden = true,
         .arguments = {"REGION", 1, 1},
         .summary = enable_summary,
         .example = "muster cloudserviceconfig enable EUROPE",
@@ -635,6 +639,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     },
     {
         .words = "cloudserviceconfig disable",
+        .is_hidden = true,
         .summary = disable_summary,
         .example = "muster cloudserviceconfig disable",
         .options = CLI_OPTIONS(CLI_OPTION_YES, MACHINE),
@@ -642,6 +647,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     },
     {
         .words = "cloudserviceconfig settrs",
+        .is_hidden = true,
         .arguments = {"REGION", 1, 1},
         .summary = "Choose the Cisco XDR (Threat Response) server",
         .example = "muster cloudserviceconfig settrs EUROPE",
@@ -650,6 +656,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     },
     {
         .words = "cloudserviceconfig register",
+        .is_hidden = true,
         .secret = REGISTRATION_TOKEN,
         .summary = register_summary,
         .example = "muster cloudserviceconfig register",
@@ -658,6 +665,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     },
     {
         .words = "cloudserviceconfig deregister",
+        .is_hidden = true,
         .summary = deregister_summary,
         .example = "muster cloudserviceconfig deregister",
         .options = CLI_OPTIONS(DEREGISTER),

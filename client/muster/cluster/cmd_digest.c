@@ -24,6 +24,7 @@ static int run_digest(struct cli *cli)
 const struct cli_command digest_commands[] = {
     {
         .words = "digest",
+        .is_hidden = true,
         .summary = "Show the digest of the node's state, to compare it with another's",
         .example = "muster digest --deep",
         .options = CLI_OPTIONS(

@@ -13,10 +13,10 @@
 static int show_saved(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
-        {"LINEAGE", "lineage", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
-        {"SAVED", "saved_at_ms", COLUMN_TIME}, {"UNEXPORTED", "undelivered", COLUMN_COUNT},
-        {"SUBMITTED", "given", COLUMN_COUNT},  {"FOLDER", "folder", COLUMN_TEXT},
-        {"PROBLEM", "error", COLUMN_TEXT},
+        {"LINEAGE", "lineage", COLUMN_TEXT},  {"STATE", "state", COLUMN_TEXT},
+        {"SAVED", "saved_at_ms", COLUMN_AGE}, {"UNEXPORTED", "undelivered", COLUMN_COUNT},
+        {"SUBMITTED", "given", COLUMN_COUNT}, {"FOLDER", "folder", COLUMN_TEXT},
+        {"PROBLEM", "error", COLUMN_WRAPPED},
     };
     const struct rpc_saved *saved = result;
     (void)compact;

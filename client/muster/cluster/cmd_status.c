@@ -249,9 +249,7 @@ static void print_storage(struct cli *cli, const struct rpc_cluster_status *stat
     (void)printf("%s of %s", output_size(status->store_used, used),
                  output_size(status->store_max, most));
     if (!status_view_is_suspended(status)) {
-        (void)printf(", log %s, %llu entries applied of %llu", output_size(status->log_size, log),
-                     (unsigned long long)status->applied_index,
-                     (unsigned long long)status->last_index);
+        (void)printf(", log %s", output_size(status->log_size, log));
     }
     (void)printf("\n");
 }
@@ -453,6 +451,7 @@ const struct cli_command status_commands[] = {
     },
     {
         .words = "cluster status",
+        .is_hidden = true,
         .summary = status_summary,
         .example = "muster cluster status --stale",
         .options = CLI_OPTIONS(

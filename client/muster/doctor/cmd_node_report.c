@@ -296,6 +296,7 @@ static int run_node_report(struct cli *cli)
 const struct cli_command node_report_commands[] = {
     {
         .words = "node report",
+        .is_hidden = true,
         .summary = "Tell the node of this host's services and backups, as muster-duties does",
         .example = "muster node report",
         .options = CLI_OPTIONS(CLI_FLAG("--watch", "Report again every five seconds")),

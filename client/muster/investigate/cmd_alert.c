@@ -101,20 +101,20 @@ static int print_alerts(struct cli *cli, union list_of_rpc_alert alerts, bool is
         CODEC_FIELD(struct alert_row, 5, mark, CODEC_TEXT, 0),
     };
     static const struct column closing[] = {
-        {"DONE", "done_ms", COLUMN_TIME},
+        {"DONE", "done_ms", COLUMN_AGE},
         {"BY", "done_by", COLUMN_TEXT},
-        {"NOTE", "done_note", COLUMN_TEXT},
+        {"NOTE", "done_note", COLUMN_WRAPPED},
     };
-    static const struct column figures[] = {
+    const struct column figures[] = {
         {"REPORTERS", "reporters", COLUMN_TEXT},
         {"RECIPIENTS", "recipients", COLUMN_TEXT},
         {"CLICKS", "clicks", COLUMN_TEXT},
-        {"SENDER", "sender", COLUMN_TEXT},
+        {cli->csv ? "SENDER" : "FROM", "sender", COLUMN_ADDRESS},
     };
     struct column columns[CODEC_FIELDS_MAX] = {
         {"ALERT", "number", COLUMN_TEXT},
-        {"RAISED", "raised_ms", COLUMN_TIME},
-        {"WHAT", "what", COLUMN_TEXT},
+        {"RAISED", "raised_ms", COLUMN_AGE},
+        {"WHAT", "what", COLUMN_WRAPPED},
     };
     size_t column_count = 3;
     struct alert_row *rows = arena_alloc(&cli->arena, alerts.count, sizeof *rows);
@@ -137,7 +137,7 @@ static int print_alerts(struct cli *cli, union list_of_rpc_alert alerts, bool is
         columns[column_count++] = (struct column){"MARK", "mark", COLUMN_TEXT};
     }
     if (has_verdicts) {
-        columns[column_count++] = (struct column){"VERDICT", "verdict", COLUMN_TEXT};
+        columns[column_count++] = (struct column){"VERDICT", "verdict", COLUMN_WHOLE};
     }
     struct codec_field fields[CODEC_FIELDS_MAX];
     const struct codec codec =

@@ -151,10 +151,10 @@ static int list_terms(const struct cli *cli, union list_of_rpc_dictionary_term t
 {
     struct column columns[] = {
         {"DICTIONARY", "dictionary", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
         {"TERM", "term", COLUMN_TEXT},
         {"EXPIRES", "expires_ms", COLUMN_TIME},
-        {"REASON", "reason", COLUMN_TEXT},
+        {"REASON", "reason", COLUMN_WRAPPED},
     };
     /* CSV keeps its released columns, which lack the last. */
     size_t count = COUNT(columns) - cli->csv;

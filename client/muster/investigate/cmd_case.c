@@ -173,10 +173,10 @@ static void show_observables(struct cli *cli, const struct rpc_case *casebook)
 {
     static const struct column columns[] = {
         {"TYPE", "type", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
         {"MESSAGES", "messages", COLUMN_COUNT},
-        {"WEB REQUESTS", "requests", COLUMN_COUNT},
-        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"WEB REQUESTS", "requests", COLUMN_TALLY},
+        {"LAST SEEN", "last_seen_ms", COLUMN_AGE},
         {"ADDED BY", "by", COLUMN_TEXT},
         {"WITHHELD", "withheld", COLUMN_TEXT},
     };
@@ -225,9 +225,9 @@ static void tell_withheld(const struct rpc_case *casebook)
 static void show_journal(struct cli *cli, union list_of_rpc_case_activity entries)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME},    {"BY", "by", COLUMN_TEXT},
-        {"EVENT", "what", COLUMN_TEXT},    {"DETAIL", "detail", COLUMN_TEXT},
-        {"REASON", "reason", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_AGE},        {"BY", "by", COLUMN_TEXT},
+        {"EVENT", "what", COLUMN_TEXT},       {"DETAIL", "detail", COLUMN_WRAPPED},
+        {"REASON", "reason", COLUMN_WRAPPED},
     };
     for (size_t i = 0; i < entries.count; i++) {
         entries.items[i].what = entries.items[i].summary.text;
@@ -241,9 +241,9 @@ static void show_journal(struct cli *cli, union list_of_rpc_case_activity entrie
 static void show_actions(struct cli *cli, struct slice id)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME},    {"BY", "by", COLUMN_TEXT},
-        {"MODULE", "module", COLUMN_TEXT}, {"DESCRIPTION", "title", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_AGE},      {"BY", "by", COLUMN_TEXT},
+        {"MODULE", "module", COLUMN_TEXT},  {"DESCRIPTION", "title", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED}, {"STATE", "state", COLUMN_TEXT},
     };
     struct rpc_case_campaign kept = {0};
     struct connection_error error;
@@ -301,9 +301,9 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     };
     static const struct column notes[] = {
         {"NOTE", "id", COLUMN_TEXT},
-        {"TIME", "at_ms", COLUMN_TIME},
+        {"TIME", "at_ms", COLUMN_AGE},
         {"BY", "by", COLUMN_TEXT},
-        {"TEXT", "text", COLUMN_TEXT},
+        {"TEXT", "text", COLUMN_WRAPPED},
     };
     static const struct column related[] = {
         {"CASE", "id", COLUMN_TEXT},
@@ -370,9 +370,9 @@ static int run_case_list(struct cli *cli)
 {
     static const struct column columns[] = {
         {"CASE", "id", COLUMN_TEXT},           {"TITLE", "title", COLUMN_TEXT},
-        {"OBSERVABLES", "count", COLUMN_TEXT}, {"CHANGED", "changed_ms", COLUMN_TIME},
-        {"SAVED", "saved_ms", COLUMN_TIME},    {"OWNER", "owner", COLUMN_TEXT},
-        {"CLOSED", "closed_ms", COLUMN_TIME},
+        {"OBSERVABLES", "count", COLUMN_TEXT}, {"CHANGED", "changed_ms", COLUMN_AGE},
+        {"SAVED", "saved_ms", COLUMN_AGE},     {"OWNER", "owner", COLUMN_TEXT},
+        {"CLOSED", "closed_ms", COLUMN_AGE},
     };
     struct rpc_case_query query = {.text = cli_argument(cli, 0),
                                    .after = cli_value(cli, "--after")};

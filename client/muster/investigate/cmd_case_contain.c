@@ -183,8 +183,8 @@ static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
     static const struct column columns[] = {
         {"WHAT", "what", COLUMN_TEXT},
         {"TARGET", "target", COLUMN_TEXT},
-        {"STATE", "state", COLUMN_TEXT},
-        {"DETAIL", "detail", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_WHOLE},
+        {"DETAIL", "detail", COLUMN_WRAPPED},
     };
     struct outcomes containment = {casebook->id, choice->plan,
                                    list_items(cli, choice, confirmed->progress.actions), *removal,

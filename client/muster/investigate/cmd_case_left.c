@@ -97,10 +97,10 @@ static int print_items(struct cli *cli, const struct rpc_case_left *left)
 {
     static const struct codec_field kind[] = {CODEC_FIELD(struct row, 100, kind, CODEC_TEXT, 0)};
     static const struct column columns[] = {
-        {"KIND", "kind", COLUMN_TEXT},     {"NAME", "name", COLUMN_TEXT},
-        {"STATE", "state", COLUMN_TEXT},   {"COUNT", "count", COLUMN_COUNT},
-        {"LAST", "last_ms", COLUMN_TIME},  {"TICKED BY", "by", COLUMN_TEXT},
-        {"DETAIL", "detail", COLUMN_TEXT},
+        {"KIND", "kind", COLUMN_TEXT},        {"NAME", "name", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_WHOLE},     {"COUNT", "count", COLUMN_COUNT},
+        {"LAST", "last_ms", COLUMN_AGE},      {"TICKED BY", "by", COLUMN_TEXT},
+        {"DETAIL", "detail", COLUMN_WRAPPED},
     };
     struct codec_field storage[CODEC_FIELDS_MAX];
     const struct codec codec =

@@ -13,9 +13,9 @@
 static int print_actions(struct cli *cli, struct rpc_remedy_progress *progress)
 {
     static const struct column columns[] = {
-        {"STATE", "state", COLUMN_TEXT},  {"WHERE", "module", COLUMN_TEXT},
-        {"ACTION", "title", COLUMN_TEXT}, {"SENDER OR LINK", "value", COLUMN_TEXT},
-        {"DETAIL", "error", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_WHOLE},    {"WHERE", "module", COLUMN_TEXT},
+        {"ACTION", "title", COLUMN_TEXT},    {"SENDER OR LINK", "value", COLUMN_WRAPPED},
+        {"DETAIL", "error", COLUMN_WRAPPED},
     };
     struct rpc_pivot_answer *actions = progress->actions.items;
     for (size_t i = 0; i < progress->actions.count; i++) {

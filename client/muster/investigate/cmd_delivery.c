@@ -4,13 +4,14 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
-#include <stdlib.h>
 
+#include "appliance_label.h"
 #include "base/array.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/message_name.h"
 #include "protocol/methods.h"
 #include "protocol/schema/deliveries.h"
 #include "result_text.h"
@@ -22,6 +23,7 @@ struct shown_result {
     struct slice sender;
     struct slice what;
     uint64_t result_ms;
+    struct slice name;
 };
 static const struct codec_field shown_fields[] = {
     CODEC_FIELD(struct shown_result, 1, at_ms, CODEC_U64, UINT64_MAX),
@@ -30,6 +32,7 @@ static const struct codec_field shown_fields[] = {
     CODEC_FIELD(struct shown_result, 4, sender, CODEC_TEXT, 0),
     CODEC_FIELD(struct shown_result, 5, what, CODEC_TEXT, 0),
     CODEC_FIELD(struct shown_result, 6, result_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct shown_result, 7, name, CODEC_TEXT, 0),
 };
 static const struct codec shown_codec = CODEC(struct shown_result, "result", shown_fields);
 
@@ -44,18 +47,31 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
     if (message->danger.text.size > 0) {
         what = record_text(cli, "%.*s %.*s", SLICE_ARG(message->danger.text), SLICE_ARG(what));
     }
-    return (struct shown_result){message->at_ms, message->serial, message->mid, message->sender,
-                                 what,           one->at_ms};
+    return (struct shown_result){message->at_ms,
+                                 message->serial,
+                                 message->mid,
+                                 message->sender,
+                                 what,
+                                 one->at_ms,
+                                 record_text(cli, "%llu", (unsigned long long)message->mid)};
 }
 
 static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
                            const char *otherwise)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME},      {"SERIAL", "serial", COLUMN_TEXT},
-        {"MID", "mid", COLUMN_TEXT},         {"FROM", "sender", COLUMN_TEXT},
-        {"SINCE", "result_ms", COLUMN_TIME}, {"WHAT", "what", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_AGE},       {"SERIAL", "serial", COLUMN_TEXT},
+        {"MID", "mid", COLUMN_WHOLE},        {"FROM", "sender", COLUMN_ADDRESS},
+        {"SINCE", "result_ms", COLUMN_TIME}, {"WHAT", "what", COLUMN_WRAPPED},
     };
+    static const struct column fitted[] = {
+        {"TIME", "at_ms", COLUMN_AGE},      {"MESSAGE", "name", COLUMN_WHOLE},
+        {"FROM", "sender", COLUMN_ADDRESS}, {"SINCE", "result_ms", COLUMN_AGE},
+        {"WHAT", "what", COLUMN_WRAPPED},
+    };
+    const bool is_fitted = output_is_fitted(cli);
+    const struct rpc_appliances known =
+        is_fitted ? appliance_list(cli) : (struct rpc_appliances){0};
     const struct rpc_delivery *messages = found->messages.items;
     struct shown_result *rows =
         arena_alloc(&cli->arena, found->messages.count * MESSAGE_OUTCOMES_MAX, sizeof *rows);
@@ -63,11 +79,14 @@ static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
     for (size_t i = 0; i < found->messages.count; i++) {
         const struct rpc_delivery_result *results = messages[i].results.items;
         for (size_t k = 0; k < messages[i].results.count; k++) {
-            rows[count++] = describe_result(cli, &messages[i], &results[k]);
+            struct shown_result *row = &rows[count++];
+            *row = describe_result(cli, &messages[i], &results[k]);
+            row->name = appliance_message_name(cli, &known, row->serial, row->name);
         }
     }
-    return output_list(cli, &shown_codec, &(struct codec_list){rows, count}, columns,
-                       COUNT(columns), otherwise);
+    return output_list(cli, &shown_codec, &(struct codec_list){rows, count},
+                       is_fitted ? fitted : columns, is_fitted ? COUNT(fitted) : COUNT(columns),
+                       otherwise);
 }
 
 static int run_delivery_search(struct cli *cli)
@@ -114,10 +133,10 @@ static int show_requests(struct cli *cli, const union list_of_rpc_release *reque
         }
     }
     static const struct column columns[] = {
-        {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_TIME},
-        {"MID", "mid", COLUMN_TEXT},      {"FROM", "sender", COLUMN_TEXT},
-        {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_TEXT},
-        {"BY", "done_by", COLUMN_TEXT},   {"REASON", "reason", COLUMN_TEXT},
+        {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_AGE},
+        {"MID", "mid", COLUMN_WHOLE},     {"FROM", "sender", COLUMN_ADDRESS},
+        {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_WHOLE},
+        {"BY", "done_by", COLUMN_TEXT},   {"REASON", "reason", COLUMN_WRAPPED},
     };
     return output_list(cli, &rpc_release_codec, &requests->any, columns, COUNT(columns),
                        "Nobody has asked for a release.");
@@ -125,15 +144,19 @@ static int show_requests(struct cli *cli, const union list_of_rpc_release *reque
 
 static int run_delivery_ask(struct cli *cli)
 {
-    struct rpc_release_ask ask = {.serial = cli_argument(cli, 0),
-                                  .recipient = cli_argument(cli, 2),
-                                  .note = cli_value(cli, "--note")};
-    struct rpc_release request = {0};
-    char *end = NULL;
-    ask.mid = strtoull(cli->arguments[1], &end, 10);
-    if (*end != '\0' || ask.mid == 0 || ask.mid > RECORD_NUMBER_MAX) {
-        return cli_usage(cli, "MID must be one that `muster delivery search` shows");
+    const struct slice typed =
+        cli->argument_count == 2 ? cli_argument(cli, 0)
+                                 : record_text(cli, "%s:%s", cli->arguments[0], cli->arguments[1]);
+    struct message_name name;
+    if (!message_name_parse(typed, &name)) {
+        return cli_usage(cli,
+                         "name the message as `muster delivery search` shows it, such as mx1:4711");
     }
+    const struct rpc_release_ask ask = {.serial = name.gateway,
+                                        .mid = name.mid,
+                                        .recipient = cli_argument(cli, cli->argument_count - 1),
+                                        .note = cli_value(cli, "--note")};
+    struct rpc_release request = {0};
     int exit_code = cli_call(cli, RPC_RELEASE_ASK, &ask, &request);
     if (exit_code != 0 || output_json(cli, &rpc_release_codec, &request, &exit_code)) {
         return exit_code;
@@ -165,9 +188,9 @@ const struct cli_command delivery_commands[] = {
     },
     {
         .words = "delivery ask",
-        .arguments = {"SERIAL MID RECIPIENT", 3, 3},
+        .arguments = {"MESSAGE RECIPIENT", 2, 3},
         .summary = "Ask the operators to release a held message",
-        .example = "muster delivery ask ESA1 4711 ann@example.com --note 'ticket 815'",
+        .example = "muster delivery ask mx1:4711 ann@example.com --note 'ticket 815'",
         .options = CLI_OPTIONS(CLI_OPTION("--note", "TEXT", "A note for the operators")),
         .run = run_delivery_ask,
     },

@@ -122,7 +122,7 @@ static int run_pivot_find(struct cli *cli)
 {
     static const struct column columns[] = {
         {"TYPE", "type", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
         {"INTERNAL", "internal", COLUMN_YES_NO},
         {"AS WRITTEN", "stood", COLUMN_TEXT},
     };
@@ -201,11 +201,11 @@ static struct shown shown_of(struct cli *cli, const struct rpc_verdict *verdict)
 static int show_verdicts(struct cli *cli, const union list_of_rpc_verdict *verdicts)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},
-        {"VERDICT", "disposition", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
+        {"VERDICT", "disposition", COLUMN_WHOLE},
         {"MODULES", "say", COLUMN_TEXT},
-        {"FETCHED", "at_ms", COLUMN_TIME},
-        {"NO VERDICT BECAUSE", "why", COLUMN_TEXT},
+        {"FETCHED", "at_ms", COLUMN_AGE},
+        {"NO VERDICT BECAUSE", "why", COLUMN_WRAPPED},
         {"UNTIL", "until_ms", COLUMN_TIME},
         {"NOTE", "what", COLUMN_TEXT},
     };
@@ -309,11 +309,11 @@ static int run_pivot_observe(struct cli *cli)
         {"MODULE", "module", COLUMN_TEXT},
         {"JUDGEMENT", "disposition", COLUMN_TEXT},
         {"SINCE", "at_ms", COLUMN_TIME},
-        {"REASON", "reason", COLUMN_TEXT},
+        {"REASON", "reason", COLUMN_WRAPPED},
     };
     static const struct column sightings[] = {
         {"MODULE", "module", COLUMN_TEXT},
-        {"SEEN", "at_ms", COLUMN_TIME},
+        {"SEEN", "at_ms", COLUMN_AGE},
         {"TIMES", "count", COLUMN_COUNT},
         {"SIGHTING", "title", COLUMN_TEXT},
     };
@@ -353,14 +353,14 @@ static int run_pivot_observe(struct cli *cli)
 
 static const struct column answer_columns[] = {
     {"ID", "id", COLUMN_TEXT},
-    {"TIME", "at_ms", COLUMN_TIME},
+    {"TIME", "at_ms", COLUMN_AGE},
     {"BY", "by", COLUMN_TEXT},
     {"MODULE", "module", COLUMN_TEXT},
     {"DESCRIPTION", "title", COLUMN_TEXT},
-    {"VALUE", "value", COLUMN_TEXT},
+    {"VALUE", "value", COLUMN_WRAPPED},
     {"STATE", "state", COLUMN_TEXT},
-    {"REASON", "reason", COLUMN_TEXT},
-    {"ERROR", "error", COLUMN_TEXT},
+    {"REASON", "reason", COLUMN_WRAPPED},
+    {"ERROR", "error", COLUMN_WRAPPED},
     {"EXPIRES", "expires_ms", COLUMN_TIME},
 };
 

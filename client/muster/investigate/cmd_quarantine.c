@@ -10,23 +10,27 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/text.h"
 #include "catalogue/containment.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "cmd_records_search.h"
+#include "protocol/campaign.h"
+#include "protocol/message_name.h"
+#include "protocol/record_email.h"
 #include "protocol/remedy.h"
 #include "remedy_call.h"
 
-static int search_quarantine(struct cli *cli, struct rpc_quarantine_search *search,
-                             struct rpc_quarantine_messages *found)
+/* The arguments and options of a search. False after saying what is wrong. */
+static bool read_search(struct cli *cli, struct rpc_quarantine_search *out)
 {
-    search->sender = cli_value(cli, "--sender");
-    search->recipient = cli_value(cli, "--recipient");
-    if (!cli_time_ms(cli, "--since", &search->since_ms) ||
-        !cli_time_ms(cli, "--until", &search->until_ms)) {
-        return CLI_EXIT_USAGE;
-    }
-    return remedy_call(cli, RPC_QUARANTINE_SEARCH, search, found);
+    *out = (struct rpc_quarantine_search){.quarantine = cli_argument(cli, 0),
+                                          .appliance = cli_argument(cli, 1),
+                                          .sender = cli_value(cli, "--sender"),
+                                          .recipient = cli_value(cli, "--recipient")};
+    return cli_time_ms(cli, "--since", &out->since_ms) &&
+           cli_time_ms(cli, "--until", &out->until_ms);
 }
 
 /* "ann@example.com and 2 more" */
@@ -65,9 +69,9 @@ static int show_messages(struct cli *cli, const union list_of_rpc_quarantine_mes
     struct column columns[10] = {
         {"APPLIANCE", "appliance", COLUMN_TEXT},
         {"NUMBER", "id", COLUMN_TEXT},
-        {"MID", "logged_mid", COLUMN_TEXT},
-        {"RECEIVED", "at_ms", COLUMN_TIME},
-        {is_header ? "FROM HEADER" : "FROM", "sender", COLUMN_TEXT},
+        {"MID", "logged_mid", COLUMN_WHOLE},
+        {"RECEIVED", "at_ms", COLUMN_AGE},
+        {is_header ? "FROM HEADER" : "FROM", "sender", COLUMN_ADDRESS},
         {"TO", "to", COLUMN_TEXT},
         {"SUBJECT", "subject", COLUMN_TEXT},
     };
@@ -95,7 +99,7 @@ static int show_messages(struct cli *cli, const union list_of_rpc_quarantine_mes
     }
     /* Released scripts read the columns of CSV. */
     if (has_danger && !cli->csv) {
-        columns[column_count++] = (struct column){"WARNING", "warning", COLUMN_TEXT};
+        columns[column_count++] = (struct column){"WARNING", "warning", COLUMN_WRAPPED};
     }
     return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, columns,
                        column_count,
@@ -105,10 +109,11 @@ static int show_messages(struct cli *cli, const union list_of_rpc_quarantine_mes
 
 static int run_quarantine_search(struct cli *cli)
 {
-    struct rpc_quarantine_search search = {.quarantine = cli_argument(cli, 0),
-                                           .appliance = cli_argument(cli, 1)};
+    struct rpc_quarantine_search search;
     struct rpc_quarantine_messages found = {0};
-    int exit_code = search_quarantine(cli, &search, &found);
+    int exit_code = read_search(cli, &search)
+                        ? remedy_call(cli, RPC_QUARANTINE_SEARCH, &search, &found)
+                        : CLI_EXIT_USAGE;
     if (exit_code == 0 && !output_json(cli, &rpc_quarantine_messages_codec, &found, &exit_code) &&
         (found.messages.count > 0 || found.faults.count == 0)) {
         exit_code = show_messages(cli, &found.messages);
@@ -145,22 +150,102 @@ static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, s
     }
 }
 
+/* The search for the one logged message of this name. A gateway uses its MIDs again after a reset. The exit code. */
+static int find_logged(struct cli *cli, struct message_name name, struct rpc_search *search)
+{
+    struct rpc_records found = {0};
+    const int exit_code =
+        cli_call(cli, RPC_RECORDS_SHOW,
+                 &(struct rpc_message){.mid = name.mid, .serial = name.gateway}, &found);
+    size_t count = 0;
+    for (size_t i = 0; exit_code == 0 && i < found.records.count; i++) {
+        const struct message_record *record = &found.records.items[i].record;
+        const uint64_t at_ms = message_arrival_ms(record);
+        if (record->mid == name.mid && at_ms >= search->since_ms &&
+            (search->until_ms == 0 || at_ms <= search->until_ms)) {
+            search->serial = record->serial;
+            count++;
+        }
+    }
+    search->key = slice_of("mid");
+    search->value = record_text(cli, "%llu", (unsigned long long)name.mid);
+    const char *words =
+        count == 0 ? "no message in this period has that name"
+                   : "the gateway has used this MID for several messages\nChoose "
+                     "one with --since and --until; `muster records show` has their times.";
+    return exit_code != 0 || count == 1
+               ? exit_code
+               : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
+}
+
+/* The node finds the held copies of a message. Only a single one that it is sure of is taken. The exit code. */
+static int find_copy(struct cli *cli, struct message_name name,
+                     struct rpc_quarantine_search *search, struct rpc_quarantine_message *out)
+{
+    struct rpc_campaign_query query = {
+        .search = {.since_ms = search->since_ms, .until_ms = search->until_ms}};
+    struct rpc_campaign_plan plan = {0};
+    int exit_code = find_logged(cli, name, &query.search);
+    if (exit_code == 0) {
+        exit_code = remedy_call(cli, RPC_CASE_PLAN, &query, &plan);
+    }
+    const struct rpc_held_copy *taken = NULL;
+    struct slice why = plan.no_actions.size > 0
+                           ? plan.no_actions
+                           : slice_of("no appliance shows the message as held");
+    size_t count = 0;
+    for (size_t i = 0; exit_code == 0 && i < plan.copies.count; i++) {
+        const struct rpc_held_copy *copy = &plan.copies.items[i];
+        if (copy->mid == name.mid && (copy->id != 0 || copy->error.size > 0)) {
+            taken = copy->sure && copy->error.size == 0 ? copy : NULL;
+            why = copy->error.size > 0
+                      ? copy->error
+                      : slice_of(count > 0
+                                     ? "the message is held more than once"
+                                     : "the quarantine shows too little to be sure of the message");
+            count++;
+        }
+    }
+    if (count == 1 && taken != NULL) {
+        *search = taken->search;
+        *out = (struct rpc_quarantine_message){.id = taken->id, .serial = query.search.serial};
+        return 0;
+    }
+    const char *remedy = "\nGive QUARANTINE APPLIANCE NUMBER from `muster quarantine search`.";
+    return exit_code != 0 ? exit_code
+                          : cli_explain_status(cli, fail(STATUS_REFUSED, "%.*s%s", SLICE_ARG(why),
+                                                         slice_has(why, "\n") ? "" : remedy));
+}
+
 /* The message that the arguments name, as its appliance shows it now. The exit code. */
 static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
                         struct rpc_quarantine_message *out)
 {
     struct rpc_quarantine_messages found = {0};
-    uint64_t id = 0;
-    if (!number_parse(cli_argument(cli, 2), UINT64_MAX, &id)) {
-        return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
+    struct message_name name;
+    struct rpc_quarantine_message wanted = {0};
+    const bool is_named =
+        cli->argument_count == 1 && message_name_parse(cli_argument(cli, 0), &name);
+    if (!is_named && !number_parse(cli_argument(cli, 2), UINT64_MAX, &wanted.id)) {
+        return cli_usage(cli, "give a message such as mx1:4711, or the QUARANTINE, APPLIANCE and "
+                              "NUMBER that `muster quarantine search` shows");
     }
-    *search = (struct rpc_quarantine_search){.quarantine = cli_argument(cli, 0),
-                                             .appliance = cli_argument(cli, 1)};
-    int exit_code = search_quarantine(cli, search, &found);
+    if (is_named && (cli_has(cli, "--sender") || cli_has(cli, "--recipient"))) {
+        return cli_usage(cli, "--sender and --recipient go only with a NUMBER");
+    }
+    if (!read_search(cli, search)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = is_named ? find_copy(cli, name, search, &wanted) : 0;
+    if (exit_code == 0) {
+        exit_code = remedy_call(cli, RPC_QUARANTINE_SEARCH, search, &found);
+    }
     exit_code = remedy_call_explain_faults(cli, &found.faults, exit_code);
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
-        if (messages[i].id == id) {
+        const bool is_of_other_gateway = is_named && messages[i].serial.size > 0 &&
+                                         !slice_equal_caseless(messages[i].serial, wanted.serial);
+        if (messages[i].id == wanted.id && !is_of_other_gateway) {
             *out = messages[i];
             return 0;
         }
@@ -267,25 +352,25 @@ const struct cli_command quarantine_commands[] = {
     },
     {
         .words = "quarantine headers",
-        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
-        .summary = "Print the headers of a message that `quarantine search` shows",
-        .example = "muster quarantine headers Policy esa1 4711",
+        .arguments = {"MESSAGE | QUARANTINE APPLIANCE NUMBER", 1, 3},
+        .summary = "Print the headers of a held message",
+        .example = "muster quarantine headers mx1:4711",
         .options = CLI_OPTIONS(SEARCHES),
         .run = run_quarantine_headers,
     },
     {
         .words = "quarantine release",
-        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
-        .summary = "Release a message that `quarantine search` shows",
-        .example = "muster quarantine release Policy esa1 4711 --reason 'Ann expects it'",
+        .arguments = {"MESSAGE | QUARANTINE APPLIANCE NUMBER", 1, 3},
+        .summary = "Release a held message",
+        .example = "muster quarantine release mx1:4711 --reason 'Ann expects it'",
         .options = CLI_OPTIONS(PICKS, CMD_OPTION_FALSE_POSITIVE),
         .run = run_quarantine_release,
     },
     {
         .words = "quarantine delete",
-        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
-        .summary = "Delete a message that `quarantine search` shows",
-        .example = "muster quarantine delete Policy esa1 4711 --reason 'phishing of 3 May'",
+        .arguments = {"MESSAGE | QUARANTINE APPLIANCE NUMBER", 1, 3},
+        .summary = "Delete a held message",
+        .example = "muster quarantine delete mx1:4711 --reason 'phishing of 3 May'",
         .options = CLI_OPTIONS(PICKS),
         /* To remove mail from a quarantine may also mean to release it. */
         .has_exact_verb = true,

@@ -15,7 +15,7 @@ static int run_list(struct cli *cli)
         {"GAP", "id", COLUMN_TEXT},           {"STATE", "state", COLUMN_TEXT},
         {"APPLIANCE", "serial", COLUMN_TEXT}, {"LOG", "log", COLUMN_TEXT},
         {"FROM", "from_ms", COLUMN_TIME},     {"UNTIL", "until_ms", COLUMN_TIME},
-        {"REASON", "reason", COLUMN_TEXT},    {"LINES", "lines", COLUMN_COUNT},
+        {"REASON", "reason", COLUMN_WRAPPED}, {"LINES", "lines", COLUMN_TALLY},
         {"FEED", "feed", COLUMN_TEXT},        {"MESSAGES", "messages", COLUMN_COUNT},
     };
     const struct rpc_gap_query query = {.all = cli_has(cli, "--all")};

@@ -38,9 +38,9 @@ static void recall_gateways(struct cli *cli, struct try_sources *sources)
 static int run_imports(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"IMPORT", "id", COLUMN_TEXT},        {"STORED", "stored_ms", COLUMN_TIME},
+        {"IMPORT", "id", COLUMN_TEXT},        {"STORED", "stored_ms", COLUMN_AGE},
         {"APPLIANCE", "serial", COLUMN_TEXT}, {"RECORDS", "records", COLUMN_COUNT},
-        {"REFUSED", "refused", COLUMN_COUNT}, {"OLDEST", "oldest_ms", COLUMN_TIME},
+        {"REFUSED", "refused", COLUMN_TALLY}, {"OLDEST", "oldest_ms", COLUMN_TIME},
         {"NEWEST", "newest_ms", COLUMN_TIME}, {"UNDONE", "undone", COLUMN_YES_NO},
     };
     struct rpc_import_query query = {0};

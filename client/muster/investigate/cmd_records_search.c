@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "appliance_label.h"
 #include "base/array.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
@@ -42,26 +43,25 @@ struct slice record_name(struct cli *cli, const struct message_record *record)
 
 /* The columns of table_rows.h that a screen has room for. Scripts may count on those of what is piped. */
 static const struct column piped_columns[] = {
-    {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "time_ms", COLUMN_TIME},
-    {"SERIAL", "serial", COLUMN_TEXT},     {"MID", "mid", COLUMN_TEXT},
-    {"FROM", "from", COLUMN_TEXT},         {"TO", "to", COLUMN_TEXT},
-    {"SUBJECT", "subject", COLUMN_TEXT},   {"OUTCOME", "result", COLUMN_TEXT},
+    {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "time_ms", COLUMN_AGE},
+    {"SERIAL", "serial", COLUMN_TEXT},     {"MID", "mid", COLUMN_WHOLE},
+    {"FROM", "from", COLUMN_ADDRESS},      {"TO", "to", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT},   {"RESULT", "result", COLUMN_WHOLE},
     {"EXPORT", "export", COLUMN_TEXT},
 };
 
 static const struct column terminal_columns[] = {
-    {"TIME", "time_ms", COLUMN_TIME},   {"SERIAL", "serial", COLUMN_TEXT},
-    {"MID", "mid", COLUMN_TEXT},        {"SENDER", "from", COLUMN_TEXT},
-    {"TO", "to", COLUMN_TEXT},          {"SUBJECT", "subject", COLUMN_TEXT},
-    {"OUTCOME", "result", COLUMN_TEXT},
+    {"TIME", "time_ms", COLUMN_AGE},     {"MESSAGE", "mid", COLUMN_WHOLE},
+    {"FROM", "from", COLUMN_ADDRESS},    {"TO", "to", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT}, {"RESULT", "result", COLUMN_WHOLE},
 };
 
 static const struct column request_columns[] = {
-    {"TIME", "time_ms", COLUMN_TIME},    {"SERIAL", "serial", COLUMN_TEXT},
+    {"TIME", "time_ms", COLUMN_AGE},     {"SERIAL", "serial", COLUMN_TEXT},
     {"REQUEST", "request", COLUMN_TEXT}, {"CLIENT", "client", COLUMN_TEXT},
     {"USER", "user", COLUMN_TEXT},       {"METHOD", "method", COLUMN_TEXT},
-    {"URL", "url", COLUMN_TEXT},         {"STATUS", "status", COLUMN_TEXT},
-    {"OUTCOME", "result", COLUMN_TEXT},  {"ACTION", "action", COLUMN_TEXT},
+    {"URL", "url", COLUMN_WRAPPED},      {"STATUS", "status", COLUMN_TEXT},
+    {"RESULT", "result", COLUMN_WHOLE},  {"ACTION", "action", COLUMN_TEXT},
 };
 
 /* Such a recipient is in neither `recipients` nor `recipient_count`. */
@@ -134,11 +134,6 @@ static bool is_folded(const union list_of_rpc_record *found, const struct messag
     return has_copy;
 }
 
-static bool is_for_people(const struct cli *cli)
-{
-    return cli->terminal && !cli->wide && !cli->csv && !cli->json;
-}
-
 static int list_records(struct cli *cli, const struct rpc_records *records)
 {
     const union list_of_rpc_record *found = &records->records;
@@ -148,6 +143,8 @@ static int list_records(struct cli *cli, const struct rpc_records *records)
     }
     struct table_row *rows = arena_alloc(&cli->arena, found->count, sizeof *rows);
     struct codec_list list = {.items = rows};
+    const struct rpc_appliances known =
+        output_is_fitted(cli) ? appliance_list(cli) : (struct rpc_appliances){0};
     for (size_t i = 0; i < found->count; i++) {
         const struct rpc_record *one = found->items + i;
         struct table_row *row = &rows[list.count];
@@ -156,17 +153,20 @@ static int list_records(struct cli *cli, const struct rpc_records *records)
         }
         row->to = recipients_of(cli, &one->record);
         row->result = result_word(cli, one);
-        if (is_for_people(cli) && one->casebook.size > 0) {
+        if (output_is_fitted(cli)) {
+            row->name = appliance_message_name(cli, &known, one->record.serial, row->name);
+        }
+        if (output_is_fitted(cli) && one->casebook.size > 0) {
             row->result = record_text(cli, "%.*s (case %.*s)", SLICE_ARG(row->result),
                                       SLICE_ARG(one->casebook));
         }
-        list.count += !is_for_people(cli) || !is_folded(found, &one->record);
+        list.count += !output_is_fitted(cli) || !is_folded(found, &one->record);
     }
     const char *none = "No matching records.";
     if (table == &table_of_requests) {
         return output_list(cli, table, &list, request_columns, COUNT(request_columns), none);
     }
-    if (is_for_people(cli)) {
+    if (output_is_fitted(cli)) {
         return output_list(cli, table, &list, terminal_columns, COUNT(terminal_columns), none);
     }
     /* EXPORT is the last column, so no other moves without it. */
@@ -333,34 +333,52 @@ static bool print_pair(struct buffer *text, struct rpc_search_key pair, bool *di
     return true;
 }
 
-/* `from ann` found nothing, but `from:ann` asks for more. Like the other offers, it fails silently. */
-static void offer_pairs_as_text(struct cli *cli, struct rpc_search search)
+/* Like the other offers, this one fails silently. */
+static void offer_text(struct cli *cli, struct rpc_search search, struct slice text)
 {
-    const struct rpc_search_key *also = search.also.items;
-    struct buffer text = {0};
     struct rpc_count found = {0};
     struct connection_error error;
+    search.key = slice_of(SEARCH_KEY_QUERY);
+    search.value = text;
+    search.also.count = 0;
+    search.before_sequence = search.before_time_ms = 0;
+    if (failed(cli_try(cli, RPC_REPORT_COUNT, &search, &found, &error)) || found.count == 0) {
+        return;
+    }
+    (void)fflush(stdout);
+    if (found.count == UINT64_MAX) {
+        (void)fprintf(stderr, "  Try: %s\n", output_safe(&cli->arena, text));
+    } else {
+        print_offer(cli, &(struct rpc_offer){.query = text,
+                                             .count = found.count,
+                                             .requests = found.requests,
+                                             .uncounted = found.uncounted});
+    }
+}
+
+void record_offer_other_readings(struct cli *cli, struct rpc_search search)
+{
+    if (cli->json || cli->csv || search.key.size == 0 || slice_is(search.key, SEARCH_KEY_QUERY)) {
+        return;
+    }
+    struct buffer text = {0};
     bool differs = false;
     bool done = print_pair(&text, (struct rpc_search_key){.key = search.key, .value = search.value},
                            &differs);
     for (size_t i = 0; done && i < search.also.count; i++) {
-        done = print_pair(&text, also[i], &differs);
+        done = print_pair(&text, search.also.items[i], &differs);
     }
-    search.key = slice_of(SEARCH_KEY_QUERY);
-    search.value = buffer_slice(&text);
-    search.also.count = 0;
-    search.before_sequence = search.before_time_ms = 0;
-    if (done && differs && !failed(cli_try(cli, RPC_REPORT_COUNT, &search, &found, &error)) &&
-        found.count > 0) {
-        (void)fflush(stdout);
-        if (found.count == UINT64_MAX) {
-            (void)fprintf(stderr, "  Try: %s\n", output_safe(&cli->arena, search.value));
-        } else {
-            print_offer(cli, &(struct rpc_offer){.query = search.value,
-                                                 .count = found.count,
-                                                 .requests = found.requests,
-                                                 .uncounted = found.uncounted});
-        }
+    if (done && differs) {
+        offer_text(cli, search, buffer_slice(&text));
+    }
+    buffer_clear(&text);
+    struct slice words = cli_argument(cli, 0);
+    for (size_t i = 1; i < cli->argument_count; i++) {
+        words = record_text(cli, "%.*s %s", SLICE_ARG(words), cli->arguments[i]);
+    }
+    if (!slice_has(words, "@") && !slice_has(words, ".")) {
+        search_value_print(&text, slice_of("subject"), words);
+        offer_text(cli, search, buffer_slice(&text));
     }
     buffer_release(&text);
 }
@@ -374,8 +392,8 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
         return;
     }
     const bool is_text = slice_equal(search->key, slice_of(SEARCH_KEY_QUERY));
-    if (is_empty && !is_text) {
-        offer_pairs_as_text(cli, *search);
+    if (is_empty) {
+        record_offer_other_readings(cli, *search);
     }
     if (!is_text || failed(cli_try(cli, RPC_RECORDS_EXPLAIN, search, &explanation, &error))) {
         return;
@@ -420,7 +438,7 @@ static int run_records_search(struct cli *cli)
     if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
         return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
-    search.hide_browsing = is_for_people(cli);
+    search.hide_browsing = output_is_fitted(cli);
     int exit_code = find_records(cli, &search, &records);
     if (exit_code == 0 && !records.more) {
         /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */
@@ -436,10 +454,11 @@ static int run_records_search(struct cli *cli)
 const struct cli_command records_commands[] = {
     {
         .words = "records search",
-        .arguments = {"[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX},
+        .arguments = {"[TEXT]...", 0, CLI_ARGUMENTS_MAX},
         .summary = "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice "
                    "since:7d'. Fields:" SEARCH_TEXT_KEYS,
         .example = "muster records search from:dave@example.com --since 2d\n"
+                   "muster records search invoice overdue\n"
                    "muster records search ip:198.51.100.0/24 -o csv",
         .options =
             CLI_OPTIONS(CLI_SEARCH_OPTIONS,

@@ -112,9 +112,9 @@ static int compare_steps(const void *left, const void *right)
 static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t count)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT},
-        {"WHO", "who", COLUMN_TEXT},    {"WHAT", "what", COLUMN_TEXT},
-        {"WHY", "why", COLUMN_TEXT},    {"TIME ZONE", "at_ms", COLUMN_ZONE},
+        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_WHOLE},
+        {"WHO", "who", COLUMN_TEXT},    {"WHAT", "what", COLUMN_WHOLE},
+        {"WHY", "why", COLUMN_WRAPPED}, {"TIME ZONE", "at_ms", COLUMN_ZONE},
     };
     struct step *lines = arena_alloc(&cli->arena, count * RPC_STEPS_MAX, sizeof *lines);
     struct codec_list list = {.items = lines};
@@ -344,10 +344,15 @@ static int show_next_gateways(struct cli *cli, const struct rpc_records *first)
     return exit_code;
 }
 
-/* "4711", or "icid 7" as the search shows it, in one word or two. */
+/* "mx1:4711", "4711", or "icid 7" as the search shows it, in one word or two. */
 static bool read_name(struct cli *cli, struct rpc_message *out)
 {
-    const char *text = cli->arguments[0];
+    const char *colon = strrchr(cli->arguments[0], ':');
+    const char *text = colon != NULL ? colon + 1 : cli->arguments[0];
+    if (colon != NULL && cli_has(cli, "--serial")) {
+        (void)cli_usage(cli, "name the gateway either before the colon or with --serial");
+        return false;
+    }
     char *end = NULL;
     bool is_connection = false;
     for (size_t i = 0; i < RECORD_FORM_COUNT && !is_connection; i++) {
@@ -361,13 +366,14 @@ static bool read_name(struct cli *cli, struct rpc_message *out)
     unsigned long long number = strtoull(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != '\0' || number == 0 ||
         number > RECORD_NUMBER_MAX || (!is_connection && cli->argument_count == 2)) {
-        (void)cli_usage(cli, "MID must be a number, \"icid NUMBER\" or \"request NUMBER\", as "
-                             "`muster records search` shows it");
+        (void)cli_usage(cli,
+                        "name the message as `muster records search` shows it, such as mx1:4711");
         return false;
     }
     *out = (struct rpc_message){.mid = is_connection ? 0 : number,
                                 .icid = is_connection ? number : 0,
-                                .serial = cli_value(cli, "--serial")};
+                                .serial = colon != NULL ? slice_between(cli->arguments[0], colon)
+                                                        : cli_value(cli, "--serial")};
     return true;
 }
 
@@ -389,9 +395,9 @@ static int run_records_show(struct cli *cli)
 const struct cli_command story_commands[] = {
     {
         .words = "records show",
-        .arguments = {"MID", 1, 2},
+        .arguments = {"MESSAGE", 1, 2},
         .summary = "Show what happened to a message for each recipient, and to related messages",
-        .example = "muster records show 4711",
+        .example = "muster records show mx1:4711",
         .options = CLI_OPTIONS(CLI_OPTION(
             "--serial", "SERIAL", "Only what the appliance with this name or serial handled")),
         .run = run_records_show,

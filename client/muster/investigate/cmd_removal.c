@@ -142,9 +142,9 @@ static int print_copies(struct cli *cli, union list_of_rpc_mailbox_copy copies)
     };
     static const struct codec codec = CODEC(struct rpc_mailbox_copy, "copy", fields);
     static const struct column columns[] = {
-        {"STATE", "state", COLUMN_TEXT},     {"MAILBOX", "mailbox", COLUMN_TEXT},
-        {"DELIVERED", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT},
-        {"SUBJECT", "subject", COLUMN_TEXT}, {"DETAIL", "detail", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_WHOLE},    {"MAILBOX", "mailbox", COLUMN_TEXT},
+        {"DELIVERED", "at_ms", COLUMN_AGE},  {"MID", "mid", COLUMN_WHOLE},
+        {"SUBJECT", "subject", COLUMN_TEXT}, {"DETAIL", "detail", COLUMN_WRAPPED},
     };
     return output_list(
         cli, &codec, &copies.any, columns, COUNT(columns),

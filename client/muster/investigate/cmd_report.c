@@ -16,7 +16,6 @@
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
-#include "protocol/appliances.h"
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
 
@@ -266,11 +265,11 @@ static int print_steps(struct cli *cli, const struct rpc_flow *flow)
     struct column columns[] = {
         {"FROM", "at_ms", COLUMN_TIME},
         {"CLEAN", "clean", COLUMN_COUNT},
-        {"GRAYMAIL", "graymail", COLUMN_COUNT},
-        {"SPAM", "spam", COLUMN_COUNT},
-        {"REJECTED", "refused", COLUMN_COUNT},
-        {"THREATS", "threat", COLUMN_COUNT},
-        {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
+        {"GRAYMAIL", "graymail", COLUMN_TALLY},
+        {"SPAM", "spam", COLUMN_TALLY},
+        {"REJECTED", "refused", COLUMN_TALLY},
+        {"THREATS", "threat", COLUMN_TALLY},
+        {"THREATS DELIVERED", "threat_delivered", COLUMN_TALLY},
         {"UNCLEAR", "unclear", COLUMN_COUNT},
         {"DISARMED", "threat_disarmed", COLUMN_COUNT},
         {"STOPPED", "stopped", COLUMN_COUNT},
@@ -383,10 +382,17 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
         output_extend(&rpc_top_value_codec, more, COUNT(more), sizeof(struct top_row), fields);
     const struct rpc_top_value *values = top->values.items;
     struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
+    /* A search takes these names too, so a person needs no code or serial number beside them. */
+    const struct key_row *key = key_row_find_ranked(query->kind);
+    const bool names_replace = output_is_fitted(cli) && (key == key_row_get(RECORD_KEY_SERIAL) ||
+                                                         key == key_row_get(RECORD_KEY_CATEGORY));
     bool has_names = false;
     for (size_t i = 0; i < top->values.count; i++) {
         rows[i] = make_top_row(cli, values[i]);
-        has_names |= values[i].label.size > 0;
+        if (names_replace && values[i].label.size > 0) {
+            rows[i].value.value = values[i].label;
+        }
+        has_names |= !names_replace && values[i].label.size > 0;
     }
     struct column columns[CODEC_FIELDS_MAX];
     memcpy(columns, given, count * sizeof *columns);
@@ -397,7 +403,7 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
         columns[count++] = (struct column){"BYTES", cli->terminal ? "size" : "bytes", COLUMN_TEXT};
     }
     if (top->values.count > 0 && values[0].total != 0) {
-        columns[count++] = (struct column){"SHARE", "share", COLUMN_TEXT};
+        columns[count++] = (struct column){"SHARE", "share", COLUMN_WHOLE};
     }
     char from[OUTPUT_TEXT_SIZE];
     char until[OUTPUT_TEXT_SIZE];
@@ -406,14 +412,6 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
                    output_time(query->from_ms, from), output_time(query->until_ms, until));
     return output_list(cli, &codec, &(struct codec_list){rows, top->values.count}, columns, count,
                        top->freshness.reindexing ? "This list is not available yet." : none);
-}
-
-static void explain_shares(const struct cli *cli, const struct rpc_top *top, bool is_web)
-{
-    if (cli->terminal && !cli->csv && top->values.count > 0 && top->values.items[0].total != 0) {
-        (void)printf("A share is of the row's %s, not of all that the search finds.\n",
-                     is_web ? "requests" : "mail");
-    }
 }
 
 static void explain_bytes(const struct cli *cli, const struct rpc_top *top, struct slice by)
@@ -437,6 +435,11 @@ static void point_to_web(struct slice kind)
 static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query, bool has_search)
 {
     const bool is_web = query->direction.size > 0;
+    struct rpc_search search = query->search;
+    search.serial = query->serial;
+    search.since_ms = query->from_ms;
+    search.until_ms = query->until_ms - 1;
+    record_offer_other_readings(cli, search);
     if (!has_search) {
         point_to_newest(cli, is_web ? "web" : "mail", query->from_ms, query->until_ms);
     }
@@ -446,30 +449,11 @@ static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query
     }
 }
 
-/* Empty if the appliance has only its serial number. */
-static struct slice find_name(const struct rpc_appliances *known, struct slice serial)
-{
-    const struct rpc_appliance *all = known->appliances.items;
-    for (size_t i = 0; i < known->appliances.count; i++) {
-        const struct slice name = rpc_appliance_name(&all[i]);
-        if (slice_equal(all[i].serial, serial) && !slice_equal(name, serial)) {
-            return name;
-        }
-    }
-    return (struct slice){0};
-}
-
-/* The rows keep no name if the node does not answer. */
 static void name_appliances(struct cli *cli, struct rpc_top *top)
 {
-    struct rpc_top_value *rows = top->values.items;
-    struct rpc_appliances known = {0};
-    struct connection_error error;
-    if (failed(cli_try(cli, RPC_APPLIANCE_LIST, &(struct rpc_empty){0}, &known, &error))) {
-        return;
-    }
+    const struct rpc_appliances known = appliance_list(cli);
     for (size_t i = 0; i < top->values.count; i++) {
-        rows[i].label = find_name(&known, rows[i].value);
+        top->values.items[i].label = appliance_find_name(&known, top->values.items[i].value);
     }
 }
 
@@ -505,7 +489,6 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     if (top.values.count == 0) {
         explain_empty_top(cli, &query, top.searched);
     }
-    explain_shares(cli, &top, query.direction.size > 0);
     explain_bytes(cli, &top, query.by);
     name_default_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
@@ -518,12 +501,12 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
 static int run_report_top(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
         {"NAME", "label", COLUMN_TEXT},
         {"MESSAGES", "messages", COLUMN_COUNT},
-        {"THREATS", "threats", COLUMN_COUNT},
-        {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
-        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"THREATS", "threats", COLUMN_TALLY},
+        {"THREATS DELIVERED", "delivered", COLUMN_TALLY},
+        {"LAST SEEN", "last_seen_ms", COLUMN_AGE},
     };
     return show_top(cli, "", columns, COUNT(columns));
 }
@@ -531,8 +514,8 @@ static int run_report_top(struct cli *cli)
 static int run_report_web(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},      {"REQUESTS", "messages", COLUMN_COUNT},
-        {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"VALUE", "value", COLUMN_WRAPPED},   {"REQUESTS", "messages", COLUMN_COUNT},
+        {"BLOCKED", "blocked", COLUMN_TALLY}, {"LAST SEEN", "last_seen_ms", COLUMN_AGE},
         {"NAME", "label", COLUMN_TEXT},
     };
     return show_top(cli, RECORD_DIRECTION_WEB, columns, COUNT(columns));
@@ -556,9 +539,8 @@ const struct cli_command report_commands[] = {
         .arguments = {"KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX},
         .summary =
             "List the most frequent values of a field, in all mail or in that of a search. KEY is "
-            "any of these fields but mailbox, size, delay, recipients and "
-            "log_entry:" KEY_PAIR_NAMES
-            ". Here, sender is the envelope sender; from (or header_from) is the From header",
+            "a field such as sender, sender_domain, recipient, header_from, subject, result, "
+            "verdict, file, url or ip",
         .example = "muster report top sender --by threats --since 7d",
         .options = CLI_OPTIONS(
             TOP_OPTIONS, CLI_OPTION("--by", "WHAT", "Order by messages (default) or threats")),

@@ -51,7 +51,7 @@ static int print_rows(struct cli *cli, const struct rpc_affected_list *list, boo
     const struct column columns[] = {
         {is_web ? users : title_of_addresses(list), "person", COLUMN_TEXT},
         {is_web ? "REQUESTS" : "MESSAGES", "count", COLUMN_COUNT},
-        {"LAST", "last_ms", COLUMN_TIME},
+        {"LAST", "last_ms", COLUMN_AGE},
         {is_web ? "URL" : "SUBJECT", "detail", COLUMN_TEXT},
     };
     const struct rpc_affected_row *rows = list->rows.items;
@@ -290,9 +290,9 @@ static struct slice why_of(struct cli *cli, const struct rpc_held_place *place)
 static int run_report_held(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"STATE", "disposition", COLUMN_TEXT},  {"WHERE", "place", COLUMN_TEXT},
+        {"STATE", "disposition", COLUMN_WHOLE}, {"WHERE", "place", COLUMN_TEXT},
         {"MESSAGES", "messages", COLUMN_COUNT}, {"RECIPIENTS", "recipients", COLUMN_COUNT},
-        {"OLDEST", "oldest_ms", COLUMN_TIME},   {"WHY", "why", COLUMN_TEXT},
+        {"OLDEST", "oldest_ms", COLUMN_TIME},   {"WHY", "why", COLUMN_WRAPPED},
     };
     const struct codec_field why = CODEC_FIELD(struct place_row, 1, why, CODEC_TEXT, 0);
     struct codec_field fields[CODEC_FIELDS_MAX];

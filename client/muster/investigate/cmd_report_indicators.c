@@ -205,10 +205,10 @@ static int show(struct cli *cli, struct lookup *lookup)
 {
     static const struct column columns[] = {
         {"TYPE", "type", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},
         {"MESSAGES", "messages", COLUMN_COUNT},
-        {"WEB REQUESTS", "requests", COLUMN_COUNT},
-        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"WEB REQUESTS", "requests", COLUMN_TALLY},
+        {"LAST SEEN", "last_seen_ms", COLUMN_AGE},
         {"MAY BE MORE", "at_least", COLUMN_YES_NO},
         {"MARK", "mark", COLUMN_TEXT},
         {"CONNECTIONS", "connections", COLUMN_COUNT},

@@ -137,8 +137,8 @@ static int print_features(struct cli *cli, const union list_of_rpc_triage_featur
 {
     static const struct column columns[] = {
         {"USED", "used", COLUMN_YES_NO},        {"INDICATOR", "kind", COLUMN_TEXT},
-        {"VALUE", "value", COLUMN_TEXT},        {"MESSAGES", "messages", COLUMN_COUNT},
-        {"REQUESTS", "requests", COLUMN_COUNT}, {"WHY", "verdict", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_WRAPPED},     {"MESSAGES", "messages", COLUMN_COUNT},
+        {"REQUESTS", "requests", COLUMN_TALLY}, {"WHY", "verdict", COLUMN_WRAPPED},
     };
     const struct codec_field verdict = CODEC_FIELD(struct feature_row, 1, verdict, CODEC_TEXT, 0);
     struct codec_field fields[CODEC_FIELDS_MAX];
@@ -162,9 +162,9 @@ struct member_row {
 static int print_members(struct cli *cli, const struct rpc_triage *triage)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME},         {"MID", "mid", COLUMN_TEXT},
-        {"SENDER", "sender", COLUMN_TEXT},      {"SUBJECT", "subject", COLUMN_TEXT},
-        {"RESULT", "disposition", COLUMN_TEXT}, {"MATCHED BY", "same", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_AGE},           {"MID", "mid", COLUMN_WHOLE},
+        {"FROM", "sender", COLUMN_ADDRESS},      {"SUBJECT", "subject", COLUMN_TEXT},
+        {"RESULT", "disposition", COLUMN_WHOLE}, {"MATCHED BY", "same", COLUMN_TEXT},
     };
     const struct codec_field same = CODEC_FIELD(struct member_row, 1, same, CODEC_TEXT, 0);
     struct codec_field fields[CODEC_FIELDS_MAX];

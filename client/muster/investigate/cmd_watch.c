@@ -45,7 +45,9 @@ static bool read_search(struct cli *cli, struct slice *out)
         return false;
     }
     if (!slice_equal(search.key, slice_of(SEARCH_KEY_QUERY))) {
-        (void)cli_usage(cli, "give the search as a text, such as: class:threat result:delivered");
+        (void)cli_usage(cli,
+                        "give the search as a text: %s:VALUE for the field, or the words in quotes",
+                        cli->arguments[0]);
         return false;
     }
     *out = search.value;
@@ -91,8 +93,8 @@ static int show_watches(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},
-        {"WATCHES", "search", COLUMN_TEXT},
-        {"ADDED", "created_ms", COLUMN_TIME},
+        {"WATCHES", "search", COLUMN_WRAPPED},
+        {"ADDED", "created_ms", COLUMN_AGE},
         {"BY", "created_by", COLUMN_TEXT},
     };
     const union list_of_rpc_watch *list = &((const struct rpc_watches *)result)->watches;

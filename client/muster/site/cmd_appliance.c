@@ -83,7 +83,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
         {"SERIAL", "serial", COLUMN_TEXT},
         {"LOGS", "logs", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},
-        {"LAST ARRIVAL", "last_arrival_ms", COLUMN_TIME},
+        {"LAST ARRIVAL", "last_arrival_ms", COLUMN_AGE},
         {"RECORDS/H", "records_last_hour", COLUMN_COUNT},
         {"NOT UNDERSTOOD", "not_understood", COLUMN_TEXT},
     };
@@ -153,7 +153,7 @@ static int run_coverage(struct cli *cli)
         {"NAME", "name", COLUMN_TEXT},
         {"LOGGED", "fact", COLUMN_TEXT},
         {"LAST 30 DAYS", "days", COLUMN_TEXT},
-        {"TO FILL THE HOLE", "setting", COLUMN_TEXT},
+        {"TO FILL THE HOLE", "setting", COLUMN_WRAPPED},
     };
     struct rpc_coverage found = {0};
     struct rpc_appliances known = {0};

@@ -240,7 +240,7 @@ static int print_needs(struct cli *cli, const union list_of_rpc_entry_need *need
     static const struct column columns[] = {
         {"NEEDED", "name", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},
-        {"DETAIL", "detail", COLUMN_TEXT},
+        {"DETAIL", "detail", COLUMN_WRAPPED},
     };
     if (needs->count == 0 || cli->csv) {
         return 0;

@@ -27,7 +27,7 @@ struct rpc_own_domains cmd_own_domains(struct cli *cli)
 static int run_domain_list(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"DOMAIN", "domain", COLUMN_TEXT},
+        {"DOMAIN", "domain", COLUMN_ADDRESS},
         {"SET", "set", COLUMN_YES_NO},
         {"RECEIVED", "messages", COLUMN_COUNT},
     };
@@ -70,9 +70,9 @@ static int run_domain_lookalikes(struct cli *cli)
          .offset = offsetof(struct rpc_flagged_domain, lookalike.what.text)},
     };
     static const struct column columns[] = {
-        {"FIRST SEEN", "first_ms", COLUMN_TIME}, {"DOMAIN", "marked", COLUMN_TEXT},
-        {"STRONG", "strong", COLUMN_YES_NO},     {"CLEARED", "cleared_ms", COLUMN_TIME},
-        {"WHAT", "what", COLUMN_TEXT},
+        {"FIRST SEEN", "first_ms", COLUMN_AGE}, {"DOMAIN", "marked", COLUMN_ADDRESS},
+        {"STRONG", "strong", COLUMN_YES_NO},    {"CLEARED", "cleared_ms", COLUMN_TIME},
+        {"WHAT", "what", COLUMN_WRAPPED},
     };
     struct rpc_flagged_domains found = {0};
     struct codec_field fields[CODEC_FIELDS_MAX];

@@ -12,7 +12,7 @@ from testenv.feed import Feed, run
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines
 from testenv.marked_mail import MARK, mail
 from testenv.rpc import RpcClient, RpcError
-from testenv.stored import alerts
+from testenv.stored import DAY_S, alerts
 from testenv.tls import tls_to
 from testenv.wait import Failure, contains, wait_for
 
@@ -45,6 +45,26 @@ def wait_for_states(node: Node | Cluster, *states: str) -> None:
 def row(number: int, mid: int, name: str, quarantine: str = "Policy") -> dict:
     return {"quarantine": quarantine, "mid": number, "esa_mid": mid, "sender": SENDER, "subject": MARK,
             "recipients": [f"{name}@corp.example"], "received": START_S}
+
+
+def test_a_name_leads_to_one_message(world: World, node: Node, feed: Feed) -> None:
+    gateway = Appliance(world, "esa1", "MX")
+    gateway.add_rest(node)
+    feed.mail("MX", "".join(lines(mid, "ann", HELD, subject=MARK) for mid in (1, 2, 3)))
+    feed.mail("OTHER", lines(1, "ben", HELD, subject=MARK))
+    feed.mail("MX", lines(2, "cat", HELD, subject=MARK), START_S - 5 * DAY_S)
+    gateway.state(quarantined=[row(100 + mid, mid, "ann") for mid in (1, 2)])
+    for name in ("esa1:1", "ESA1:1", "MX:1"):
+        found = node.call("records.search", {"key": "query", "value": name})["records"]
+        assert [(one["record"]["serial"], one["record"]["mid"]) for one in found] == [("MX", 1)]
+    assert "ben@" not in node.muster("records", "show", "esa1:1")
+    contains(node.muster("delivery", "ask", "esa1:1", "ann@corp.example"), "ann@corp.example")
+    act = "--reason", "Expected", "--yes"
+    contains(node.muster("quarantine", "release", "esa1:2", *act, expect=3), "several messages")
+    node.muster("quarantine", "release", "esa1:3", *act, expect=3)
+    node.muster("quarantine", "release", "OTHER:1", *act, expect=3)
+    node.muster("quarantine", "release", "esa1:1", *act)
+    assert gateway.state()["released"] == [101]
 
 
 def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:

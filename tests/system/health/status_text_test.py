@@ -47,7 +47,7 @@ def test_the_status_fits_its_width(c: Checker, monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_the_alerts_keep_their_subjects_on_a_terminal(c: Checker) -> None:
-    usual = {"raised_ms": 1_800_000_000_000, "changed_ms": 0, "count": 1, "search": "", "since_ms": 0, "until_ms": 0}
+    usual = {"raised_ms": 1_700_000_000_000, "changed_ms": 0, "count": 1, "search": "", "since_ms": 0, "until_ms": 0}
     alerts = [{**usual, "number": 9, "kind": "reported", "value": "hr@pay-roll.test",
                "what": 'mail "Your payslip is ready" was reported by 3 people; delivered to 4; 1 clicked',
                "reports": {"count": 3, "reporters": 3, "delivered": 4, "clicked": 1}},
@@ -55,10 +55,12 @@ def test_the_alerts_keep_their_subjects_on_a_terminal(c: Checker) -> None:
                "reports": {"count": 7, "reporters": 7, "quiet": True}}]
     c.run("in a pipe", ["alert", "list"], out=["RAISED"],
           answers={"alert.list": {"alerts": alerts, "open": 2, "dropped": 0, "freshness": FRESH}})
-    _, campaign, quiet = shown(c, 80, "alert", "list").splitlines()
-    check_equal("the subject", "Your payslip is ready" in campaign, True)
+    title, campaign, *wrapped, quiet = shown(c, 80, "alert", "list").splitlines()
+    what = slice(title.index("WHAT"), title.index("REPORTERS"))
+    check_equal("the whole text", " ".join(line[what].strip() for line in (campaign, *wrapped)), alerts[0]["what"])
+    check_equal("the time", title.split()[:2], ["ALERT", "RAISED"])
     check_equal("the figures", campaign.split()[-4:], ["3", "4", "1", "hr@pay-roll.test"])
-    check_equal("the quiet row has no reporters", quiet.split(), ["2", "automatic", "replies"])
+    check_equal("the quiet row has no reporters", quiet[what.start:], "automatic replies")
 
 
 def test_exit_codes_of_the_status(c: Checker) -> None:
@@ -101,7 +103,7 @@ def test_help_and_former_names(c: Checker) -> None:
     listed = c.run("all commands", ["help", "all"], not_out=["muster snapshot"]).stdout
     check_equal("the option", c.run("--help", ["--help"]).stdout, overview)
     check_equal("each group once", sorted(word for line in tasks.splitlines()[1:] for word in line[16:].split()),
-                sorted(set(first_words(listed))))
+                sorted(set(first_words(listed)) - {"cloudserviceconfig", "digest"}))
     verbs = "save status verify restore copy copied".split()
     c.run("help snapshot", ["help", "snapshot"], out=[f"  muster backup {verb}" for verb in verbs])
     for verb in verbs:

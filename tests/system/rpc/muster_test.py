@@ -45,7 +45,9 @@ def folder(world: World) -> str:
     ["status", "--timeout", "0"], ["status", "--timeout", "x"],
     ["status", "--certificate", "c", "--key", "k"], ["--ca", "ca", "status"],
     ["status", "--nonsense"], ["records", "search", "ip"],
-    ["records", "search", "colour", "red"],
+    ["records", "search", "sender", "ann@x.test", "colour", "red"],
+    ["records", "show", "mx1:1", "--serial", "mx2"], ["delivery", "ask", "mx1", "ann@x.test"],
+    ["quarantine", "headers", "mx1:x"], ["quarantine", "headers", "Policy", "mx1"],
     ["records", "search", "--since", "lately"],
     ["records", "search", "--since", "2026-02-31"], ["records", "search", "--limit", "0"],
     ["records", "show"], ["records", "show", "x"], ["records", "show", "1", "2"],
@@ -570,7 +572,12 @@ def test_help_slips_and_widths(c: Checker) -> None:
                          ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)
-    check_equal("the error is last", "there is no command" in ran.stderr.splitlines()[-2], True)
+    check_equal("no list of commands", ran.stderr.splitlines(),
+                ['muster: there is no command "cluster nonsense"', "  how to fix: muster help cluster"])
+    text = c.run("the example", ["cluster", "join", "--help"], not_out=["UNIX socket"]).stdout
+    check_equal("it precedes the options", text.index("$ muster cluster join") < text.index("  --yes"), True)
+    c.run("a double is hidden", ["help", "cluster"], out=["muster cluster join"], not_out=["muster cluster status"])
+    c.run("but has its help", ["help", "cloudserviceconfig"], out=["muster cloudserviceconfig status"])
 
     line = {"sequence": 7, "at_ms": 1700000000000, "actor": "operator anna", "origin": "192.0.2.1:50000",
             "command": "member_admit",
@@ -593,6 +600,32 @@ def test_help_slips_and_widths(c: Checker) -> None:
     c.run("who was removed is no member", ["status"], answers=answers, out=["mail-eu, 3 members"], not_out=["esa9"])
     c.run("nor listed", ["cluster", "members"], answers=answers, not_out=["esa9"])
     c.run("but for --all", ["cluster", "members", "--all"], answers=answers, out=["esa9"])
+
+
+def test_a_narrow_table_keeps_what_tells_rows_apart(c: Checker) -> None:
+    rows = [stored(7, mid=109, serial="S", sender="billing-department@invoice-portal-1.example", disposition="partial",
+                   recipients=["ida.jansen@larkfield.example"], subject="請求書の支払い期限が過ぎています\x1b[2J" * 9),
+            stored(8, mid=110, serial="S", sender="経理部経理部経理部経理部経理部経理部@例え.example", subject="short")]
+    c.node.answers = {"records.search": {"records": rows, "more": False, "next": 0, "freshness": FRESH}}
+    for columns in (80, 81, 120):
+        lines = shown(c, columns, "records", "search").splitlines()
+        assert max(len(line) + sum(ord(one) > 0x3000 for one in line) for line in lines) <= columns, lines
+        assert lines[0].split() == ["TIME", "MESSAGE", "FROM", "TO", "SUBJECT", "RESULT"]
+        assert all(part in lines[1] for part in (" ago ", " S:109 ", "portal-1.example ", " partly delivered")), lines
+        assert "@例え.example " in lines[2]
+    piped = c.run("a huge cell", ["records", "search"], answers=c.node.answers, not_out=["\x1b"]).stdout.splitlines()
+    assert (piped[1].count("請求書"), len(piped[2]) < 200) == (9, True)
+
+
+def test_words_are_a_search_unless_they_are_pairs(c: Checker) -> None:
+    answers = {"records.search": {"records": [], "more": False, "next": 0, "freshness": FRESH}}
+    for typed, asked in (("invoice overdue", ("query", "invoice overdue")), ("policy update", ("policy", "update")),
+                         ("policy update required", ("query", "policy update required")),
+                         ("mx1:109 to:ann", ("query", "serial:mx1 mid:109 to:ann")), ("PO:4711", ("query", "PO:4711"))):
+        c.run(typed, ["records", "search", *typed.split()], answers=answers)
+        check_equal(typed, (c.node.seen[0][1]["key"], c.node.seen[0][1]["value"]), asked)
+    for typed in ("mx1:109 or from:ann", "not mx1:109"):
+        c.run(typed, ["records", "search", *typed.split()], code=2)
 
 
 def make_join_token():

@@ -166,15 +166,11 @@ export function periodWithin(times: Record<string, number>, now: number): Query 
  * The address of a typed text. Only the browser knows its time zone, so since: and until: become the page's period.
  * What is not understood stays in the text, and the node says what is wrong with it.
  */
-export function queryOfText(typed: string, now: number): Query {
-  /* A Japanese keyboard types "from：ben". Quoted words stay as they are. */
-  const text = typed.replace(/"[^"]*"|(?<![^\s(-])\w+：/g, word =>
-    hasKey(word.replace('：', ':')) ? word.replace('：', ':') : word,
-  );
+export function queryOfText(text: string, now: number): Query {
   const times: Record<string, number> = {};
   const words = /(?:\S*?"[^"]*(?:"|$))+\S*|(?:\b(?:not|or)\s+)?\S+/g;
   const q = text.replace(words, word => {
-    const [, key = '', value = ''] = /^(since|until):(.+)$/.exec(word) ?? [];
+    const [, key = '', value = ''] = /^(since|until)[:：](.+)$/.exec(word) ?? [];
     const time = key in times ? undefined : timeOf(value, now);
     if (!time) {
       return word;
