@@ -1379,6 +1379,8 @@ def test_another_command(one: Gateway) -> None:
     for command in ("records search", "report top sender --since 2025-06-01"):
         seen = one.on_terminal(*command.split(), "policy", "update")
         check('1 message found by: subject:"policy update"' in seen, seen)
+    seen = one.on_terminal("records", "search", "to", "ann")
+    check('Searched for subject:"to ann"' in seen and "3 messages found by: to:ann" in seen, seen)
 
 
 def test_delivered_then_removed(one: Gateway) -> None:

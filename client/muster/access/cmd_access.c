@@ -116,8 +116,8 @@ static int read_pages(struct cli *cli, struct rpc_access_query *query, size_t li
 static const struct column columns[] = {
     {"TIME", "at_ms", COLUMN_AGE},      {"WHO", "actor", COLUMN_TEXT},
     {"ACTION", "action", COLUMN_TEXT},  {"TARGET", "target", COLUMN_TEXT},
-    {"ORIGIN", "origin", COLUMN_TEXT},  {"NODE", "node", COLUMN_TEXT},
-    {"METHOD", "method", COLUMN_TEXT},  {"SINCE", "since_ms", COLUMN_TIME},
+    {"ORIGIN", "origin", COLUMN_SPARE}, {"NODE", "node", COLUMN_TEXT},
+    {"METHOD", "method", COLUMN_TEXT},  {"SINCE", "since_ms", COLUMN_SPARE_TIME},
     {"UNTIL", "until_ms", COLUMN_TIME},
 };
 #define COLUMN_COUNT_ALL COUNT(columns)

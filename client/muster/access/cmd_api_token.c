@@ -40,7 +40,7 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
         {"ROLE", "role", COLUMN_TEXT},
         {"UNTIL", "expires_at_ms", COLUMN_TIME},
         {"EXPIRED", "expired", COLUMN_YES_NO},
-        {"CREATED", "created_at_ms", COLUMN_TIME},
+        {"CREATED", "created_at_ms", COLUMN_SPARE_TIME},
         {"BY", "created_by", COLUMN_TEXT},
         {"USED", "used_at_ms", COLUMN_AGE},
     };

@@ -191,7 +191,7 @@ static int show_operators(struct cli *cli, const void *result, bool compact)
         {"NAME", "name", COLUMN_TEXT},
         {"ROLE", "role", COLUMN_TEXT},
         {"CERTIFICATE UNTIL", "not_after_ms", COLUMN_TIME},
-        {"FINGERPRINT", "fingerprint", COLUMN_TEXT},
+        {"FINGERPRINT", "fingerprint", COLUMN_SPARE},
     };
     const struct rpc_operators *operators = result;
     (void)compact;

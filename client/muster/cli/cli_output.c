@@ -195,6 +195,7 @@ static const char *number_text(uint64_t number, enum column_format format,
 {
     switch (format) {
     case COLUMN_AGE:
+    case COLUMN_SPARE_TIME:
     case COLUMN_TIME: return output_time(number, room);
     case COLUMN_ZONE: return csv_zone_text((struct csv_zone){.is_local = true}, number, room);
     case COLUMN_SPAN: return output_span(number, room);
@@ -202,6 +203,7 @@ static const char *number_text(uint64_t number, enum column_format format,
     case COLUMN_COUNT: return number == UINT64_MAX ? "?" : output_count(number, room);
     case COLUMN_TEXT:
     case COLUMN_WHOLE:
+    case COLUMN_SPARE:
     case COLUMN_ADDRESS:
     case COLUMN_WRAPPED:
     case COLUMN_YES_NO: break;
@@ -242,7 +244,7 @@ static bool is_right(const struct codec *codec, const struct column *column)
 {
     const struct codec_field *field = field_of(codec, column->field);
     return field != NULL && field->kind == CODEC_U64 && column->format != COLUMN_TIME &&
-           column->format != COLUMN_AGE;
+           column->format != COLUMN_AGE && column->format != COLUMN_SPARE_TIME;
 }
 
 struct codec output_extend(const struct codec *codec, const struct codec_field *more, size_t count,
@@ -323,13 +325,6 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
 }
 
 /* ---- Tables in columns ---- */
-
-/* Columns of a table that a narrow terminal does without, the first one first. */
-static const char *const spare[] = {
-    "FINGERPRINT", "ID",      "SERIAL",    "PEER ADDRESS", "ORIGIN",
-    "SINCE",       "CREATED", "CLIENT ID", "VERSION",      "LAST CONTACT",
-    "COMMAND",     "COMMENT", "ADDRESS",   "REGION",       "EXPORT",
-};
 
 /* How many columns of the terminal a text takes, up to `width_max`; `*size` gets the bytes that fit. */
 static size_t text_width(const char *text, size_t width_max, size_t *size)
@@ -428,6 +423,9 @@ static bool fits(const struct table *table, size_t room)
 static size_t narrowing_claim(const struct table_column *one, bool is_first)
 {
     const enum column_format format = one->column.format;
+    if (format == COLUMN_TALLY && !one->is_hidden) { /* Its title wraps. */
+        return one->width > strlen("999,999,999") ? SIZE_MAX : 0;
+    }
     const size_t width_min = format == COLUMN_TEXT ? 8 : 16;
     if (one->is_hidden || one->is_right || (is_first && format != COLUMN_WRAPPED) ||
         one->width <= number_max(width_min, strlen(one->column.title))) {
@@ -455,7 +453,8 @@ static bool narrow_one(struct table *table)
     return chosen != NULL;
 }
 
-/* What says least goes first: zeros, then empty columns and exact times, then spare columns, then parts of texts. */
+/* What says least goes first: zeros, then empty columns and exact times, then spare columns from the left, then
+ * parts of texts. */
 static void fit(struct table *table, size_t room)
 {
     struct table_column *const end = table->columns + table->count;
@@ -469,10 +468,10 @@ static void fit(struct table *table, size_t room)
             fill_column(table, one, true, SIZE_MAX);
         }
     }
-    for (size_t k = 0; k < COUNT(spare) && !fits(table, room); k++) {
-        for (struct table_column *one = table->columns + 1; one < end; one++) {
-            one->is_hidden = one->is_hidden || strcmp(one->column.title, spare[k]) == 0;
-        }
+    for (size_t i = 1; i < table->count && !fits(table, room); i++) {
+        struct table_column *one = &table->columns[i];
+        one->is_hidden = one->is_hidden || one->column.format == COLUMN_SPARE ||
+                         one->column.format == COLUMN_SPARE_TIME;
     }
     while (!fits(table, room) && narrow_one(table)) {
     }
@@ -489,7 +488,7 @@ static const char *take_line(struct arena *arena, const struct table_column *one
     if (!one->is_narrowed || width <= one->width) {
         return text;
     }
-    if (one->column.format == COLUMN_WRAPPED) {
+    if (one->column.format == COLUMN_WRAPPED || one->column.format == COLUMN_TALLY) {
         (void)text_width(text, one->width, &size);
         const char *blank = memrchr(text, ' ', size + 1);
         size = blank != NULL && blank > text ? (size_t)(blank - text) : size;

@@ -15,13 +15,15 @@ enum column_format {
     COLUMN_WHOLE,   /* A text that is never cut, such as a result. */
     COLUMN_ADDRESS, /* A text that loses its beginning, because look-alikes differ in the domain. */
     COLUMN_WRAPPED, /* A text that continues on further lines, such as a reason. */
+    COLUMN_SPARE,   /* A text or number that is left out. */
     COLUMN_TIME,    /* Local time; "-" if there is none. */
     COLUMN_AGE,     /* A time that becomes "3 h ago". */
-    COLUMN_ZONE,    /* The local zone at that time: "UTC+01:00". */
-    COLUMN_SPAN,    /* "3 s", "never". */
-    COLUMN_COUNT,   /* "1,234" */
-    COLUMN_TALLY,   /* A count that no terminal shows if it is zero in every row. */
-    COLUMN_YES_NO,  /* "yes" or empty. */
+    COLUMN_SPARE_TIME, /* A time that is left out. */
+    COLUMN_ZONE,       /* The local zone at that time: "UTC+01:00". */
+    COLUMN_SPAN,       /* "3 s", "never". */
+    COLUMN_COUNT,      /* "1,234" */
+    COLUMN_TALLY,      /* A count that no terminal shows if it is zero in every row. */
+    COLUMN_YES_NO,     /* "yes" or empty. */
 };
 
 struct column {

@@ -64,8 +64,8 @@ static int show_credentials(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},
-        {"CLIENT ID", "client_id", COLUMN_TEXT},
-        {"REGION", "region", COLUMN_TEXT},
+        {"CLIENT ID", "client_id", COLUMN_SPARE},
+        {"REGION", "region", COLUMN_SPARE},
         {"SELECTED", "selected", COLUMN_YES_NO},
         {"VERIFIED", "verified_at_ms", COLUMN_TIME},
         {"ERROR", "error", COLUMN_WRAPPED},

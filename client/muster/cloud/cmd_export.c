@@ -154,7 +154,7 @@ static int run_dead_letters_list(struct cli *cli)
 {
     static const struct column columns[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"REFUSED", "at_ms", COLUMN_TIME},
-        {"SERIAL", "serial", COLUMN_TEXT},     {"RECORD", "id", COLUMN_TEXT},
+        {"SERIAL", "serial", COLUMN_SPARE},    {"RECORD", "id", COLUMN_TEXT},
         {"REASON", "reason", COLUMN_WRAPPED},
     };
     struct rpc_page page = {0};

@@ -16,8 +16,8 @@ static int show_certificates(struct cli *cli, const void *result, bool compact)
         {"STATE", "state", COLUMN_TEXT},
         {"UNTIL", "not_after_ms", COLUMN_TIME},
         {"DAYS LEFT", "days_left", COLUMN_COUNT},
-        {"SINCE", "not_before_ms", COLUMN_TIME},
-        {"FINGERPRINT", "fingerprint", COLUMN_TEXT},
+        {"SINCE", "not_before_ms", COLUMN_SPARE_TIME},
+        {"FINGERPRINT", "fingerprint", COLUMN_SPARE},
     };
     const struct rpc_certificates *view = result;
     (void)compact;

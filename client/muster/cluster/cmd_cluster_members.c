@@ -13,11 +13,11 @@ static int show_members(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},
-        {"ID", "node_id", COLUMN_TEXT},
-        {"SERIAL", "serial", COLUMN_TEXT},
+        {"ID", "node_id", COLUMN_SPARE},
+        {"SERIAL", "serial", COLUMN_SPARE},
         {"STANDING", "standing", COLUMN_TEXT},
         {"ROLE", "role", COLUMN_TEXT},
-        {"PEER ADDRESS", "peer_address", COLUMN_TEXT},
+        {"PEER ADDRESS", "peer_address", COLUMN_SPARE},
         {"RPC ADDRESS", "rpc_address", COLUMN_TEXT},
         {"CERTIFICATE UNTIL", "certificate_not_after_ms", COLUMN_TIME},
     };

@@ -69,8 +69,8 @@ static int run_token_create(struct cli *cli)
 static int show_tokens(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
-        {"ID", "token_id", COLUMN_TEXT},    {"STATE", "state", COLUMN_TEXT},
-        {"FOR", "for_name", COLUMN_TEXT},   {"CREATED", "created_at_ms", COLUMN_TIME},
+        {"ID", "token_id", COLUMN_SPARE},   {"STATE", "state", COLUMN_TEXT},
+        {"FOR", "for_name", COLUMN_TEXT},   {"CREATED", "created_at_ms", COLUMN_SPARE_TIME},
         {"BY", "created_by", COLUMN_TEXT},  {"EXPIRES", "expires_at_ms", COLUMN_TIME},
         {"USED", "used_at_ms", COLUMN_AGE},
     };

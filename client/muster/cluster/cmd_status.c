@@ -187,10 +187,10 @@ static void fill_member_row(struct cli *cli, const struct rpc_member *member, bo
 static int print_members(struct cli *cli, const union list_of_rpc_member *list, bool by_leader)
 {
     static const struct column columns[] = {
-        {"NAME", "name", COLUMN_TEXT},       {"ROLE", "role", COLUMN_TEXT},
-        {"STATE", "state", COLUMN_TEXT},     {"LAG", "lag", COLUMN_COUNT},
-        {"VERSION", "version", COLUMN_TEXT}, {"LAST CONTACT", "heard", COLUMN_TEXT},
-        {"ADDRESS", "address", COLUMN_TEXT},
+        {"NAME", "name", COLUMN_TEXT},        {"ROLE", "role", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_TEXT},      {"LAG", "lag", COLUMN_COUNT},
+        {"VERSION", "version", COLUMN_SPARE}, {"LAST CONTACT", "heard", COLUMN_SPARE},
+        {"ADDRESS", "address", COLUMN_SPARE},
     };
     struct member_row *rows = arena_alloc(&cli->arena, list->count, sizeof(*rows));
     struct codec_list shown = {.items = rows};

@@ -60,13 +60,16 @@ static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
                            const char *otherwise)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_AGE},       {"SERIAL", "serial", COLUMN_TEXT},
-        {"MID", "mid", COLUMN_WHOLE},        {"FROM", "sender", COLUMN_ADDRESS},
-        {"SINCE", "result_ms", COLUMN_TIME}, {"WHAT", "what", COLUMN_WRAPPED},
+        {"TIME", "at_ms", COLUMN_AGE},
+        {"SERIAL", "serial", COLUMN_SPARE},
+        {"MID", "mid", COLUMN_WHOLE},
+        {"FROM", "sender", COLUMN_ADDRESS},
+        {"SINCE", "result_ms", COLUMN_SPARE_TIME},
+        {"WHAT", "what", COLUMN_WRAPPED},
     };
     static const struct column fitted[] = {
         {"TIME", "at_ms", COLUMN_AGE},      {"MESSAGE", "name", COLUMN_WHOLE},
-        {"FROM", "sender", COLUMN_ADDRESS}, {"SINCE", "result_ms", COLUMN_AGE},
+        {"FROM", "sender", COLUMN_ADDRESS}, {"SINCE", "result_ms", COLUMN_SPARE_TIME},
         {"WHAT", "what", COLUMN_WRAPPED},
     };
     const bool is_fitted = output_is_fitted(cli);

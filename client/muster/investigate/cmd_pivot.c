@@ -259,7 +259,7 @@ static int run_pivot_menu(struct cli *cli)
     static const struct column links[] = {
         {"MODULE", "module", COLUMN_TEXT},
         {"LINK", "title", COLUMN_TEXT},
-        {"ADDRESS", "url", COLUMN_TEXT},
+        {"ADDRESS", "url", COLUMN_WRAPPED},
     };
     static const struct column actions[] = {
         {"MODULE", "module", COLUMN_TEXT},
@@ -308,7 +308,7 @@ static int run_pivot_observe(struct cli *cli)
     static const struct column judgements[] = {
         {"MODULE", "module", COLUMN_TEXT},
         {"JUDGEMENT", "disposition", COLUMN_TEXT},
-        {"SINCE", "at_ms", COLUMN_TIME},
+        {"SINCE", "at_ms", COLUMN_SPARE_TIME},
         {"REASON", "reason", COLUMN_WRAPPED},
     };
     static const struct column sightings[] = {
@@ -352,7 +352,7 @@ static int run_pivot_observe(struct cli *cli)
 /* ---- act and actions ---- */
 
 static const struct column answer_columns[] = {
-    {"ID", "id", COLUMN_TEXT},
+    {"ID", "id", COLUMN_SPARE},
     {"TIME", "at_ms", COLUMN_AGE},
     {"BY", "by", COLUMN_TEXT},
     {"MODULE", "module", COLUMN_TEXT},

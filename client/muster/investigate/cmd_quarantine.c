@@ -95,7 +95,7 @@ static int show_messages(struct cli *cli, const union list_of_rpc_quarantine_mes
     }
     if (has_central) {
         columns[column_count++] = (struct column){"GATEWAY", "gateway", COLUMN_TEXT};
-        columns[column_count++] = (struct column){"SERIAL", "serial", COLUMN_TEXT};
+        columns[column_count++] = (struct column){"SERIAL", "serial", COLUMN_SPARE};
     }
     /* Released scripts read the columns of CSV. */
     if (has_danger && !cli->csv) {

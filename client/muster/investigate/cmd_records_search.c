@@ -44,10 +44,10 @@ struct slice record_name(struct cli *cli, const struct message_record *record)
 /* The columns of table_rows.h that a screen has room for. Scripts may count on those of what is piped. */
 static const struct column piped_columns[] = {
     {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "time_ms", COLUMN_AGE},
-    {"SERIAL", "serial", COLUMN_TEXT},     {"MID", "mid", COLUMN_WHOLE},
+    {"SERIAL", "serial", COLUMN_SPARE},    {"MID", "mid", COLUMN_WHOLE},
     {"FROM", "from", COLUMN_ADDRESS},      {"TO", "to", COLUMN_TEXT},
     {"SUBJECT", "subject", COLUMN_TEXT},   {"RESULT", "result", COLUMN_WHOLE},
-    {"EXPORT", "export", COLUMN_TEXT},
+    {"EXPORT", "export", COLUMN_SPARE},
 };
 
 static const struct column terminal_columns[] = {
@@ -57,11 +57,11 @@ static const struct column terminal_columns[] = {
 };
 
 static const struct column request_columns[] = {
-    {"TIME", "time_ms", COLUMN_AGE},     {"SERIAL", "serial", COLUMN_TEXT},
-    {"REQUEST", "request", COLUMN_TEXT}, {"CLIENT", "client", COLUMN_TEXT},
-    {"USER", "user", COLUMN_TEXT},       {"METHOD", "method", COLUMN_TEXT},
-    {"URL", "url", COLUMN_WRAPPED},      {"STATUS", "status", COLUMN_TEXT},
-    {"RESULT", "result", COLUMN_WHOLE},  {"ACTION", "action", COLUMN_TEXT},
+    {"TIME", "time_ms", COLUMN_AGE},     {"SERIAL", "serial", COLUMN_SPARE},
+    {"REQUEST", "request", COLUMN_TEXT}, {"CLIENT", "client", COLUMN_WHOLE},
+    {"USER", "user", COLUMN_ADDRESS},    {"METHOD", "method", COLUMN_SPARE},
+    {"URL", "url", COLUMN_WRAPPED},      {"STATUS", "status", COLUMN_SPARE},
+    {"RESULT", "result", COLUMN_WHOLE},  {"ACTION", "action", COLUMN_SPARE},
 };
 
 /* Such a recipient is in neither `recipients` nor `recipient_count`. */
@@ -154,7 +154,10 @@ static int list_records(struct cli *cli, const struct rpc_records *records)
         row->to = recipients_of(cli, &one->record);
         row->result = result_word(cli, one);
         if (output_is_fitted(cli)) {
-            row->name = appliance_message_name(cli, &known, one->record.serial, row->name);
+            /* A request's long number would take the room of every message in a mixed list. */
+            row->name = record_form_of(&one->record)->kind == RECORD_WEB
+                            ? slice_of("(web)")
+                            : appliance_message_name(cli, &known, one->record.serial, row->name);
         }
         if (output_is_fitted(cli) && one->casebook.size > 0) {
             row->result = record_text(cli, "%.*s (case %.*s)", SLICE_ARG(row->result),
@@ -358,10 +361,18 @@ static void offer_text(struct cli *cli, struct rpc_search search, struct slice t
 
 void record_offer_other_readings(struct cli *cli, struct rpc_search search)
 {
-    if (cli->json || cli->csv || search.key.size == 0 || slice_is(search.key, SEARCH_KEY_QUERY)) {
+    if (cli->json || cli->csv || search.key.size == 0) {
         return;
     }
     struct buffer text = {0};
+    if (slice_is(search.key, SEARCH_KEY_QUERY)) {
+        if (cli->argument_count == 2 && key_row_find_in_text(cli_argument(cli, 0)) != NULL) {
+            search_value_print(&text, cli_argument(cli, 0), cli_argument(cli, 1));
+            offer_text(cli, search, buffer_slice(&text));
+        }
+        buffer_release(&text);
+        return;
+    }
     bool differs = false;
     bool done = print_pair(&text, (struct rpc_search_key){.key = search.key, .value = search.value},
                            &differs);

@@ -19,7 +19,7 @@ struct slice record_name(struct cli *cli, const struct message_record *record);
 int record_print_csv(const struct cli *cli, const struct codec *table,
                      union list_of_rpc_record rows, bool has_titles);
 
-/* After pairs have found nothing, offer `from:ann` for `from ann`, and the subject for `policy update`. */
+/* After nothing was found, offer `from:ann` for `from ann`, `to:ann` for `to ann`, and the subject for `policy update`. */
 void record_offer_other_readings(struct cli *cli, struct rpc_search search);
 
 #endif

@@ -290,9 +290,9 @@ static struct slice why_of(struct cli *cli, const struct rpc_held_place *place)
 static int run_report_held(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"STATE", "disposition", COLUMN_WHOLE}, {"WHERE", "place", COLUMN_TEXT},
+        {"STATE", "disposition", COLUMN_WHOLE}, {"WHERE", "place", COLUMN_ADDRESS},
         {"MESSAGES", "messages", COLUMN_COUNT}, {"RECIPIENTS", "recipients", COLUMN_COUNT},
-        {"OLDEST", "oldest_ms", COLUMN_TIME},   {"WHY", "why", COLUMN_WRAPPED},
+        {"OLDEST", "oldest_ms", COLUMN_AGE},    {"WHY", "why", COLUMN_WRAPPED},
     };
     const struct codec_field why = CODEC_FIELD(struct place_row, 1, why, CODEC_TEXT, 0);
     struct codec_field fields[CODEC_FIELDS_MAX];

@@ -80,7 +80,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},
-        {"SERIAL", "serial", COLUMN_TEXT},
+        {"SERIAL", "serial", COLUMN_SPARE},
         {"LOGS", "logs", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},
         {"LAST ARRIVAL", "last_arrival_ms", COLUMN_AGE},

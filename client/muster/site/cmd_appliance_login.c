@@ -42,10 +42,14 @@ static struct rpc_entry in_words(struct cli *cli, struct rpc_entry entry)
 static int show_entries(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
-        {"NAME", "name", COLUMN_TEXT},         {"SERIAL", "serial", COLUMN_TEXT},
-        {"SSH", "ssh", COLUMN_TEXT},           {"REGISTRATION", "registration", COLUMN_TEXT},
-        {"SINCE", "since_ms", COLUMN_TIME},    {"STOPPED", "stopped", COLUMN_YES_NO},
-        {"REST", "rest", COLUMN_TEXT},         {"CLUSTER", "cluster", COLUMN_TEXT},
+        {"NAME", "name", COLUMN_TEXT},
+        {"SERIAL", "serial", COLUMN_SPARE},
+        {"SSH", "ssh", COLUMN_TEXT},
+        {"REGISTRATION", "registration", COLUMN_TEXT},
+        {"SINCE", "since_ms", COLUMN_SPARE_TIME},
+        {"STOPPED", "stopped", COLUMN_YES_NO},
+        {"REST", "rest", COLUMN_TEXT},
+        {"CLUSTER", "cluster", COLUMN_TEXT},
         {"ACCEPTED", "accepted", COLUMN_TEXT},
     };
     const struct rpc_entries *entries = result;

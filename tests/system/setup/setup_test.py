@@ -186,7 +186,7 @@ def changes(first: Host, second: Host) -> None:
     answer, note = first.run("muster records search from nobody@example.org").splitlines()
     check_equal("no offer", answer, "No matching records.")
     contains(note, "note: esa3 logged no From domain")
-    contains(first.run("muster records search to postmaster", expect=USAGE), "to:ann")
+    contains(first.run("muster records search to postmaster"), 'subject:"to postmaster"')
     contains(first.run("muster setup --page 7670 --yes", expect=REFUSED), "cannot listen on tcp:7670")
     check_ready(first)
     contains(first.run("muster setup --gateway esa4=SERIAL-1 --check"), "esa1 and esa4 have the same serial")
