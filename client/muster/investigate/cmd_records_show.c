@@ -113,7 +113,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
 {
     static const struct column columns[] = {
         {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_WHOLE},
-        {"WHO", "who", COLUMN_ADDRESS}, {"WHAT", "what", COLUMN_WHOLE},
+        {"WHO", "who", COLUMN_WRAPPED}, {"WHAT", "what", COLUMN_WHOLE},
         {"WHY", "why", COLUMN_WRAPPED}, {"TIME ZONE", "at_ms", COLUMN_ZONE},
     };
     struct step *lines = arena_alloc(&cli->arena, count * RPC_STEPS_MAX, sizeof *lines);
