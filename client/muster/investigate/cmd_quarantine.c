@@ -178,7 +178,34 @@ static int find_logged(struct cli *cli, struct message_name name, struct rpc_sea
                : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
 }
 
-/* The node finds the held copies of a message. Only a single one that it is sure of is taken. The exit code. */
+/* The message's only held copy, if the node is sure of it. Otherwise NULL, and `*why` says why. */
+static const struct rpc_held_copy *only_copy(const struct rpc_campaign_plan *plan, uint64_t mid,
+                                             struct slice *why)
+{
+    const struct rpc_held_copy *only = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < plan->copies.count; i++) {
+        const struct rpc_held_copy *copy = &plan->copies.items[i];
+        if (copy->mid == mid && copy->error.size > 0) {
+            *why = copy->error;
+            return NULL;
+        }
+        if (copy->mid == mid && copy->id != 0) {
+            only = copy;
+            count++;
+        }
+    }
+    if (count == 0) {
+        *why = plan->no_actions.size > 0 ? plan->no_actions
+                                         : slice_of("no appliance shows the message as held");
+        return NULL;
+    }
+    *why = slice_of(count > 1 ? "the message is held more than once"
+                              : "the quarantine shows too little to be sure of the message");
+    return count == 1 && only->sure ? only : NULL;
+}
+
+/* The node finds the held copies of a message. `out` gets the copy's number and gateway. The exit code. */
 static int find_copy(struct cli *cli, struct message_name name,
                      struct rpc_quarantine_search *search, struct rpc_quarantine_message *out)
 {
@@ -189,24 +216,9 @@ static int find_copy(struct cli *cli, struct message_name name,
     if (exit_code == 0) {
         exit_code = remedy_call(cli, RPC_CASE_PLAN, &query, &plan);
     }
-    const struct rpc_held_copy *taken = NULL;
-    struct slice why = plan.no_actions.size > 0
-                           ? plan.no_actions
-                           : slice_of("no appliance shows the message as held");
-    size_t count = 0;
-    for (size_t i = 0; exit_code == 0 && i < plan.copies.count; i++) {
-        const struct rpc_held_copy *copy = &plan.copies.items[i];
-        if (copy->mid == name.mid && (copy->id != 0 || copy->error.size > 0)) {
-            taken = copy->sure && copy->error.size == 0 ? copy : NULL;
-            why = copy->error.size > 0
-                      ? copy->error
-                      : slice_of(count > 0
-                                     ? "the message is held more than once"
-                                     : "the quarantine shows too little to be sure of the message");
-            count++;
-        }
-    }
-    if (count == 1 && taken != NULL) {
+    struct slice why;
+    const struct rpc_held_copy *taken = only_copy(&plan, name.mid, &why);
+    if (exit_code == 0 && taken != NULL) {
         *search = taken->search;
         *out = (struct rpc_quarantine_message){.id = taken->id, .serial = query.search.serial};
         return 0;
@@ -217,16 +229,14 @@ static int find_copy(struct cli *cli, struct message_name name,
                                                          slice_has(why, "\n") ? "" : remedy));
 }
 
-/* The message that the arguments name, as its appliance shows it now. The exit code. */
-static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
+/* The search and the number that the arguments stand for. The exit code. */
+static int read_message(struct cli *cli, struct rpc_quarantine_search *search,
                         struct rpc_quarantine_message *out)
 {
-    struct rpc_quarantine_messages found = {0};
     struct message_name name;
-    struct rpc_quarantine_message wanted = {0};
     const bool is_named =
         cli->argument_count == 1 && message_name_parse(cli_argument(cli, 0), &name);
-    if (!is_named && !number_parse(cli_argument(cli, 2), UINT64_MAX, &wanted.id)) {
+    if (!is_named && !number_parse(cli_argument(cli, 2), UINT64_MAX, &out->id)) {
         return cli_usage(cli, "give a message such as mx1:4711, or the QUARANTINE, APPLIANCE and "
                               "NUMBER that `muster quarantine search` shows");
     }
@@ -236,14 +246,23 @@ static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
     if (!read_search(cli, search)) {
         return CLI_EXIT_USAGE;
     }
-    int exit_code = is_named ? find_copy(cli, name, search, &wanted) : 0;
+    return is_named ? find_copy(cli, name, search, out) : 0;
+}
+
+/* The message that the arguments name, as its appliance shows it now. The exit code. */
+static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
+                        struct rpc_quarantine_message *out)
+{
+    struct rpc_quarantine_messages found = {0};
+    struct rpc_quarantine_message wanted = {0};
+    int exit_code = read_message(cli, search, &wanted);
     if (exit_code == 0) {
         exit_code = remedy_call(cli, RPC_QUARANTINE_SEARCH, search, &found);
     }
     exit_code = remedy_call_explain_faults(cli, &found.faults, exit_code);
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
-        const bool is_of_other_gateway = is_named && messages[i].serial.size > 0 &&
+        const bool is_of_other_gateway = wanted.serial.size > 0 && messages[i].serial.size > 0 &&
                                          !slice_equal_caseless(messages[i].serial, wanted.serial);
         if (messages[i].id == wanted.id && !is_of_other_gateway) {
             *out = messages[i];

@@ -134,6 +134,20 @@ static bool is_folded(const union list_of_rpc_record *found, const struct messag
     return has_copy;
 }
 
+static void word_for_people(struct cli *cli, const struct rpc_appliances *known,
+                            struct table_row *row)
+{
+    const struct rpc_record *found = &row->found;
+    /* A request's long number would take the room of every message in a mixed list. */
+    row->name = record_form_of(&found->record)->kind == RECORD_WEB
+                    ? slice_of("(web)")
+                    : appliance_message_name(cli, known, found->record.serial, row->name);
+    if (found->casebook.size > 0) {
+        row->result = record_text(cli, "%.*s (case %.*s)", SLICE_ARG(row->result),
+                                  SLICE_ARG(found->casebook));
+    }
+}
+
 static int list_records(struct cli *cli, const struct rpc_records *records)
 {
     const union list_of_rpc_record *found = &records->records;
@@ -154,14 +168,7 @@ static int list_records(struct cli *cli, const struct rpc_records *records)
         row->to = recipients_of(cli, &one->record);
         row->result = result_word(cli, one);
         if (output_is_fitted(cli)) {
-            /* A request's long number would take the room of every message in a mixed list. */
-            row->name = record_form_of(&one->record)->kind == RECORD_WEB
-                            ? slice_of("(web)")
-                            : appliance_message_name(cli, &known, one->record.serial, row->name);
-        }
-        if (output_is_fitted(cli) && one->casebook.size > 0) {
-            row->result = record_text(cli, "%.*s (case %.*s)", SLICE_ARG(row->result),
-                                      SLICE_ARG(one->casebook));
+            word_for_people(cli, &known, row);
         }
         list.count += !output_is_fitted(cli) || !is_folded(found, &one->record);
     }
