@@ -81,6 +81,15 @@ static size_t mark_at(const char *at, const char *end, const char *const *marks)
     return 0;
 }
 
+/* `end` if there is none. */
+static const char *find_mark(const char *at, const char *end, const char *const *marks)
+{
+    while (at < end && mark_at(at, end, marks) == 0) {
+        at++;
+    }
+    return at;
+}
+
 static const char *after_blanks(const char *at, const char *end)
 {
     while (mark_at(at, end, blanks) > 0) {
@@ -151,10 +160,7 @@ static const char *find_key(struct slice name, bool has_value)
 static const char *read_key(struct reader *reader)
 {
     const char *word_end = end_of_word(reader->at, reader->end);
-    const char *colon = reader->at;
-    while (colon < word_end && mark_at(colon, word_end, colons) == 0) {
-        colon++;
-    }
+    const char *colon = find_mark(reader->at, word_end, colons);
     if (colon == word_end) {
         return NULL;
     }
@@ -205,14 +211,6 @@ static struct slice read_quoted(struct reader *reader)
         out[size++] = *reader->at++;
     }
     return (struct slice){.data = out, .size = size};
-}
-
-static const char *find_comma(const char *at, const char *end)
-{
-    while (at < end && mark_at(at, end, commas) == 0) {
-        at++;
-    }
-    return at;
 }
 
 /* The key that the value's looks suggest. */
@@ -280,18 +278,18 @@ static bool has_bracket(const char *at, const char *end)
  * may have commas, and ends with its word. */
 static const char *end_of_list_value(const struct reader *reader, const char *end)
 {
-    const char *comma = find_comma(reader->at, end);
+    const char *comma = find_mark(reader->at, end, commas);
     if (comma < end &&
         (reader->takes_names ||
          strcmp(guess_key(slice_between(reader->at, comma), reader->arena), "url") == 0)) {
-        comma = find_comma(end - 1, end);
+        comma = find_mark(end - 1, end, commas);
     }
     if (comma == end || !is_list_value(reader, slice_between(reader->at, comma))) {
         return end;
     }
     const char *next = after_blanks(comma + mark_at(comma, end, commas), reader->end);
     const struct slice second =
-        slice_between(next, find_comma(next, end_of_word(next, reader->end)));
+        slice_between(next, find_mark(next, end_of_word(next, reader->end), commas));
     const bool is_link =
         strcmp(guess_key(slice_between(reader->at, comma), reader->arena), "url") == 0;
     const bool has_person_next = memchr(reader->at, '@', (size_t)(comma - reader->at)) != NULL &&
@@ -911,7 +909,7 @@ void search_value_quote(struct buffer *out, struct slice value)
     const char *bytes = value.size == 0 ? "" : value.data;
     const char *end = bytes + value.size;
     if (value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
-        mark_at(bytes, end, quotes) == 0 && find_comma(bytes, end) == end &&
+        mark_at(bytes, end, quotes) == 0 && find_mark(bytes, end, commas) == end &&
         memchr(bytes, '*', value.size) == NULL) {
         buffer_append(out, bytes, value.size);
     } else {

@@ -348,10 +348,15 @@ static int show_next_gateways(struct cli *cli, const struct rpc_records *first)
 static bool read_name(struct cli *cli, struct rpc_message *out)
 {
     const char *colon = strrchr(cli->arguments[0], ':');
-    const char *text = colon != NULL ? colon + 1 : cli->arguments[0];
+    const char *text = cli->arguments[0];
+    struct slice serial = cli_value(cli, "--serial");
     if (colon != NULL && cli_has(cli, "--serial")) {
         (void)cli_usage(cli, "name the gateway either before the colon or with --serial");
         return false;
+    }
+    if (colon != NULL) {
+        serial = slice_between(text, colon);
+        text = colon + 1;
     }
     char *end = NULL;
     bool is_connection = false;
@@ -370,10 +375,8 @@ static bool read_name(struct cli *cli, struct rpc_message *out)
                         "name the message as `muster records search` shows it, such as mx1:4711");
         return false;
     }
-    *out = (struct rpc_message){.mid = is_connection ? 0 : number,
-                                .icid = is_connection ? number : 0,
-                                .serial = colon != NULL ? slice_between(cli->arguments[0], colon)
-                                                        : cli_value(cli, "--serial")};
+    *out = (struct rpc_message){
+        .mid = is_connection ? 0 : number, .icid = is_connection ? number : 0, .serial = serial};
     return true;
 }
 
