@@ -171,6 +171,7 @@ add_room(server
         merge/message_inherit.c
         merge/message_merge.c
         merge/message_story.c
+        merge/message_successors.c
         merge/public_suffix.c
         merge/recent_mail.c
         merge/record_lookup.c

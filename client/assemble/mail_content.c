@@ -6,17 +6,28 @@
 #include "mail_content.h"
 
 #include "parse/text_scan.h"
+#include "protocol/record_details.h"
 #include "protocol/record_verdict.h"
 
 enum file_rank { FILE_NAMED, FILE_HASHED, FILE_HARMFUL, FILE_MALICIOUS };
 
+/* The last harmless verdict of a full list that begins so, or NULL. */
+static struct slice *find_harmless(struct slice verdicts[MESSAGE_VERDICTS_MAX], const char *start)
+{
+    for (size_t i = MESSAGE_VERDICTS_MAX; i > 0; i--) {
+        if (slice_begins(verdicts[i - 1], start) && record_verdict_class(verdicts[i - 1]) == NULL) {
+            return &verdicts[i - 1];
+        }
+    }
+    return NULL;
+}
+
 /* In a full list: the last harmless verdict or, for a new class, the last that repeats one. Otherwise NULL. */
 static struct slice *find_place(struct slice verdicts[MESSAGE_VERDICTS_MAX], const char *finding)
 {
-    for (size_t i = MESSAGE_VERDICTS_MAX; i > 0; i--) {
-        if (record_verdict_class(verdicts[i - 1]) == NULL) {
-            return &verdicts[i - 1];
-        }
+    struct slice *harmless = find_harmless(verdicts, "");
+    if (harmless != NULL) {
+        return harmless;
     }
     if (record_verdicts_have(verdicts, MESSAGE_VERDICTS_MAX, finding)) {
         return NULL;
@@ -46,7 +57,12 @@ void mail_content_add_verdict(struct mail_draft *draft, struct slice text)
     }
     draft->record.cut = true;
     const char *finding = record_verdict_class(text);
-    struct slice *place = finding != NULL ? find_place(draft->verdicts, finding) : NULL;
+    /* A sender chooses the number of links, and must not hide a filter's log entry with them. */
+    const bool matters = finding != NULL || slice_begins(text, RECORD_LOG_ENTRY);
+    struct slice *place = matters ? find_harmless(draft->verdicts, "URL ") : NULL;
+    if (place == NULL && finding != NULL) {
+        place = find_place(draft->verdicts, finding);
+    }
     if (place != NULL) {
         *place = text;
     }

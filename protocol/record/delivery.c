@@ -392,7 +392,9 @@ static bool link_to(const struct delivery *delivery, size_t index, union deliver
 {
     const struct slice address = delivery->outcome.recipient;
     bool is_linked = false;
-    if (!goes_on_in(delivery, next.items[0].record)) {
+    /* Of hundreds of released copies, only the recipient's own is worth a look at the relations. */
+    if ((next.count == 1 && !delivery_is_for(next.items, address)) ||
+        !goes_on_in(delivery, next.items[0].record)) {
         return false;
     }
     if (index < next.count && slice_equal(next.items[index].outcome.recipient, address)) {

@@ -125,8 +125,9 @@ static int compare_places(const void *left, const void *right)
 {
     const struct message_outcome *l = left;
     const struct message_outcome *r = right;
-    int by_kind = number_compare(disposition_of(l) == MESSAGE_REJECTED,
-                                 disposition_of(r) == MESSAGE_REJECTED);
+    const struct slice rejected = slice_of(message_disposition_name(MESSAGE_REJECTED));
+    int by_kind = number_compare(slice_equal(l->disposition, rejected),
+                                 slice_equal(r->disposition, rejected));
     int by_number = number_compare(l->rid, r->rid);
     if (by_kind != 0 || by_number != 0) {
         return by_kind != 0 ? by_kind : by_number;
@@ -377,14 +378,6 @@ static uint64_t highest_rid(const struct message_record *record)
     return highest;
 }
 
-static void remove_outcome(struct message_record *record, size_t at)
-{
-    struct message_outcome *outcomes = record->outcomes.items;
-    record->outcomes.count--;
-    memmove(&outcomes[at], &outcomes[at + 1], (record->outcomes.count - at) * sizeof(*outcomes));
-    record->cut = true;
-}
-
 /* The index of the delivery that ended last, or SIZE_MAX. One that only a roster tells of has no time of its own. */
 static size_t find_last_delivery(const struct message_record *record)
 {
@@ -405,20 +398,27 @@ static size_t find_last_delivery(const struct message_record *record)
 static void remove_surplus(struct message_record *record, size_t kept, unsigned dispositions,
                            size_t counts[MESSAGE_DISPOSITION_COUNT])
 {
-    const union list_of_message_outcome *list = &record->outcomes;
-    const struct message_outcome *outcomes = list->items;
+    union list_of_message_outcome *list = &record->outcomes;
+    struct message_outcome *outcomes = list->items;
     uint64_t highest = highest_rid(record);
     const size_t last = find_last_delivery(record);
     bool has_highest = false;
-    for (size_t i = list->count; i > kept && list->count > MESSAGE_OUTCOMES_MAX; i--) {
-        enum message_disposition own = disposition_of(&outcomes[i - 1]);
-        if (!has_highest && own != MESSAGE_REJECTED && outcomes[i - 1].rid == highest) {
+    /* Those that stay gather at the list's end, from `tail` on. */
+    size_t tail = list->count;
+    size_t at = list->count;
+    for (; at > kept && list->count > MESSAGE_OUTCOMES_MAX; at--) {
+        enum message_disposition own = disposition_of(&outcomes[at - 1]);
+        if (!has_highest && own != MESSAGE_REJECTED && outcomes[at - 1].rid == highest) {
             has_highest = true;
-        } else if (i - 1 != last && (dispositions >> own & 1U) != 0 && counts[own] > 1) {
+        } else if (at - 1 != last && (dispositions >> own & 1U) != 0 && counts[own] > 1) {
             counts[own]--;
-            remove_outcome(record, i - 1);
+            list->count--;
+            record->cut = true;
+            continue;
         }
+        outcomes[--tail] = outcomes[at - 1];
     }
+    memmove(&outcomes[at], &outcomes[tail], (list->count - at) * sizeof *outcomes);
 }
 
 bool message_outcomes_cut_after(struct message_record *record, size_t kept)

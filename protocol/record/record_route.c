@@ -48,7 +48,9 @@ bool message_ids_agree(const struct message_record *first, const struct message_
 
 bool message_is_handed_to(const struct message_record *first, const struct message_record *next)
 {
-    return message_find_route(first, MESSAGE_HANDED_TO, next) != NULL &&
+    /* A full list may have had no room for the relation. */
+    return (first->relations.count == MESSAGE_RELATIONS_MAX ||
+            message_find_route(first, MESSAGE_HANDED_TO, next) != NULL) &&
            message_find_route(next, MESSAGE_HANDED_BY, first) != NULL &&
            message_ids_agree(first, next);
 }

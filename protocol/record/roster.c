@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/number.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "record_derived.h"
@@ -25,6 +26,9 @@ static const struct {
 };
 #define STATE_COUNT COUNT(states)
 #define STATE_FIRST_FINAL 2U
+
+/* Bytes of two rosters that are compared at once. */
+#define BLOCK_SIZE 256U
 
 struct entry {
     uint64_t rid;
@@ -61,6 +65,16 @@ static struct slice domain_of(struct slice address)
                : (struct slice){(const char *)address.data + size, address.size - size};
 }
 
+/* STATE_COUNT if it stands for none. */
+static size_t state_of_letter(char letter)
+{
+    size_t state = 0;
+    while (state < STATE_COUNT && states[state].letter != letter) {
+        state++;
+    }
+    return state;
+}
+
 /* ---- Reading ---- */
 
 struct reader {
@@ -82,9 +96,7 @@ static bool read_line(struct reader *reader, struct entry *out, struct slice *do
     for (; *at >= '0' && *at <= '9' && out->rid <= RECORD_NUMBER_MAX; at++) {
         out->rid = out->rid * 10 + (uint64_t)(*at - '0');
     }
-    while (out->state < STATE_COUNT && states[out->state].letter != *at) {
-        out->state++;
-    }
+    out->state = state_of_letter(*at);
     if (out->state == STATE_COUNT || out->rid > RECORD_NUMBER_MAX ||
         out->rid + 1 < reader->next_rid) {
         return false;
@@ -125,6 +137,32 @@ bool roster_is_valid(struct slice text)
     size_t size;
     (void)count_lines(text, &size);
     return size == text.size;
+}
+
+/* Only a number may stand before the letter of a line. */
+static bool is_at_letter(const char *text, size_t at)
+{
+    while (at > 0 && text[at - 1] >= '0' && text[at - 1] <= '9') {
+        at--;
+    }
+    return at == 0 || text[at - 1] == '\n';
+}
+
+bool roster_follows(struct slice later, struct slice earlier)
+{
+    const char *now = later.data;
+    const char *before = earlier.data;
+    bool follows = later.size == earlier.size;
+    for (size_t block = 0; follows && block < later.size; block += BLOCK_SIZE) {
+        const size_t end = number_min(block + BLOCK_SIZE, later.size);
+        const bool is_same = memcmp(now + block, before + block, end - block) == 0;
+        for (size_t at = block; follows && !is_same && at < end; at++) {
+            follows = now[at] == before[at] ||
+                      (is_at_letter(now, at) && state_of_letter(now[at]) < STATE_COUNT &&
+                       state_of_letter(now[at]) > state_of_letter(before[at]));
+        }
+    }
+    return follows;
 }
 
 static struct slice complete(struct slice mailbox, struct slice domain, struct arena *arena)
@@ -271,9 +309,9 @@ static struct slice write_lines(const struct entries *all, struct arena *arena)
         if (entry->rid != next_rid) {
             buffer_print(&text, "%llu", (unsigned long long)entry->rid);
         }
-        buffer_print(&text, "%c%.*s\n", states[entry->state].letter,
-                     SLICE_ARG(((struct slice){entry->address.size > 0 ? entry->address.data : "",
-                                               entry->address.size - left_out})));
+        buffer_append(&text, &states[entry->state].letter, 1);
+        buffer_append(&text, entry->address.data, entry->address.size - left_out);
+        buffer_append(&text, "\n", 1);
         last_domain = domain.size > 0 ? domain : last_domain;
         next_rid = entry->rid + 1;
     }

@@ -153,6 +153,8 @@ static struct status find_earlier(struct reading *reading, const struct message_
 
 /* ---- The email ---- */
 
+#define SIBLINGS_PAGE_COUNT 64
+
 static bool is_member(const struct message_family *family, struct message_email named)
 {
     bool found = false;
@@ -185,7 +187,7 @@ static struct status judge_siblings(struct reading *reading, const struct messag
     size_t read_count = 0;
     for (bool has_more = query.keys[0].value.size > 0; has_more;) {
         struct codec_list found = {0};
-        status = store_find(reading->store, &reading->arena, &query, MESSAGE_FAMILY_MAX, &found,
+        status = store_find(reading->store, &reading->arena, &query, SIBLINGS_PAGE_COUNT, &found,
                             &query.before_sequence);
         const struct record_view *views = found.items;
         for (size_t i = 0; !failed(status) && i < found.count; i++) {

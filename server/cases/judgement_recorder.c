@@ -21,7 +21,7 @@
 /* Nobody waits for the judgement of an alert, and a cut one would miss mail. */
 #define DRAFT_MS 60000U
 
-_Static_assert(STEP_PARTS_MAX <= STORE_RECORDS_MAX, "a step is one submission");
+_Static_assert(STEP_PARTS_MAX <= MESSAGE_FAMILY_MAX, "a step is one submission");
 
 /* ---- What lacks a judgement ---- */
 
@@ -117,12 +117,13 @@ static struct status take_message(void *context, const struct message_story *sto
     struct step *step = context;
     struct message_family family;
     struct found_judgement found[MESSAGE_FAMILY_MAX];
-    step->finder.is_full = step->recorder->parts.count + MESSAGE_FAMILY_MAX > STEP_PARTS_MAX;
-    if (step->finder.is_full || story->whole.mid == 0) {
+    if (story->whole.mid == 0) {
         return OK;
     }
     const struct status status = message_copies_follow(step->finder.store, NULL, story, &family);
-    for (size_t i = 0; !failed(status) && i < family.count; i++) {
+    const size_t part_count = step->recorder->parts.count;
+    step->finder.is_full = part_count > 0 && part_count + family.count > STEP_PARTS_MAX;
+    for (size_t i = 0; !failed(status) && !step->finder.is_full && i < family.count; i++) {
         const struct message_record *message = &family.members[i]->whole;
         found[i] = judgement_find(&step->judgements, message);
         if (i > 0 && !found[i].is_decided && found[family.origins[i]].is_decided) {
@@ -154,7 +155,7 @@ static struct status walk_on(struct judgement_recorder *recorder, struct store *
     struct status status = OK;
     bool is_complete = true;
     recorder->parts.items =
-        arena_alloc(&recorder->arena, STEP_PARTS_MAX, sizeof(struct message_record));
+        arena_alloc(&recorder->arena, MESSAGE_FAMILY_MAX, sizeof(struct message_record));
     if (!failed(search_plan_of(&asked, &recorder->arena, &plan))) {
         status = message_finder_run(&step.finder, &is_complete);
     }

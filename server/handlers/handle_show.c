@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "catalogue/gaps.h"
 #include "catalogue/imports.h"
 #include "catalogue/records.h"
@@ -37,6 +38,27 @@ static bool is_shown(const struct show *show, const struct message_story *story)
     return false;
 }
 
+static bool are_related(const struct message_record *one, const struct message_record *other)
+{
+    return message_is_made_from(one, other) || message_is_made_from(other, one);
+}
+
+/* Each revision is a hit, and each copy names its original. That must not have a message read again. */
+static bool was_read(const struct show *show, const struct story_query *query,
+                     const struct message_record *near)
+{
+    bool found = false;
+    for (size_t i = 0; !found && i < show->page.view.records.count; i++) {
+        const struct message_record *shown = &show->page.view.records.items[i].record;
+        char id[RECORD_ID_SIZE];
+        found = record_form_of(shown)->kind == query->kind &&
+                slice_equal(shown->serial, query->serial) &&
+                slice_is(query->id, message_record_id(shown, id)) &&
+                (near == NULL || are_related(shown, near));
+    }
+    return found;
+}
+
 /* Among the uses of one MID, the related one that is nearest in time, or NULL. */
 static const struct message_story *find_relative(const struct codec_list *uses,
                                                  const struct message_record *near)
@@ -45,7 +67,7 @@ static const struct message_story *find_relative(const struct codec_list *uses,
     const struct message_story *found = NULL;
     for (size_t i = 0; i < uses->count; i++) {
         const struct message_record *use = &stories[i].whole;
-        if ((message_is_made_from(use, near) || message_is_made_from(near, use)) &&
+        if (are_related(use, near) &&
             (found == NULL || number_distance(use->start_ms, near->start_ms) <
                                   number_distance(found->whole.start_ms, near->start_ms))) {
             found = &stories[i];
@@ -61,6 +83,12 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
     struct arena arena = {0};
     struct codec_list list;
     const struct story_query query = {.kind = kind, .serial = serial, .id = id};
+    if (show->page.view.more || was_read(show, &query, near)) {
+        return OK;
+    }
+    if (clock_monotonic_ms() > show->end_at_ms) {
+        return fail_as(STATUS_TIMEOUT, CODED_MESSAGE_SEARCH_TIMED_OUT());
+    }
     struct status status =
         archive_reach_stories(&show->page.job.reach, show->page.job.store, &arena, &query, &list);
     const struct message_story *stories = list.items;

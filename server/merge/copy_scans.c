@@ -13,10 +13,12 @@
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "message_successors.h"
 #include "protocol/delivery.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_verdict.h"
+#include "store/find_applied.h"
 
 /* A step ends after the original with which it has read so many bytes. */
 #define STEP_SIZE ((size_t)512 << 10U)
@@ -319,10 +321,16 @@ static struct status examine_original(struct copy_scans *scans, struct revision_
             continue;
         }
         later_start_ms = part->start_ms;
-        status = examine_family(scans, reader,
-                                &(struct family){.original = part, .revisions = revisions});
+        struct successor_search search = {reader->store, store_find_applied,
+                                          .wants_only_copies = true};
+        struct message_record original = *part;
+        status = message_successors_find(&search, part, reader->arena, &original.relations);
         if (!failed(status)) {
-            status = share_malware(scans, reader, part, &revisions);
+            status = examine_family(
+                scans, reader, &(struct family){.original = &original, .revisions = revisions});
+        }
+        if (!failed(status)) {
+            status = share_malware(scans, reader, &original, &revisions);
         }
     }
     buffer_release(&memory);

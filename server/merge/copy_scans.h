@@ -13,9 +13,9 @@
  * A copy gets the finding even if a filter has removed the file. If only the scanner names a threat, the original gets
  * one more record, which says that its copies have it, so that reports do not count both.
  *
- * This covers the MESSAGE_RELATIONS_MAX copies that a record lists, MESSAGE_GENERATIONS_MAX generations, and the scans
- * among MESSAGE_PARTS_MAX revisions. It does not cover copies by `bcc`, copies that were made over a day before the
- * scan, or messages that only the archive has.
+ * This covers the copies of message_successors.h, MESSAGE_GENERATIONS_MAX generations, and the scans among
+ * MESSAGE_PARTS_MAX revisions. It does not cover copies by `bcc`, copies that were made over a day before the scan, or
+ * messages that only the archive has.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -222,15 +222,15 @@ static struct status read_messages(struct step *step, struct slice serial, uint6
     return status;
 }
 
-static struct status find(struct step *step, struct record_query query, struct codec_list *out)
+static struct status find(struct step *step, struct record_query *query, struct codec_list *out)
 {
     struct status status = OK;
     *out = (struct codec_list){0};
     for (size_t page = 0; !failed(status) && out->count == 0 && page < PAGES_MAX; page++) {
         step->reader.read_size += LOOK_SIZE;
-        status = store_find_applied(step->reader.store, step->reader.arena, &query, HITS_MAX, out,
-                                    &query.before_sequence);
-        if (query.before_sequence == 0) {
+        status = store_find_applied(step->reader.store, step->reader.arena, query, HITS_MAX, out,
+                                    &query->before_sequence);
+        if (query->before_sequence == 0) {
             break;
         }
     }
@@ -326,15 +326,25 @@ static struct status follow_relations(struct step *step, const struct lead *lead
     return status;
 }
 
-static bool is_repeated(const struct record_view *hits, size_t index)
+/* The search for the other messages of one lead. */
+struct pairing {
+    const struct lead *lead;
+    /* The uses of the lead's MID. They are read when the first other message is found. */
+    union story_list own;
+    /* A struct record_view of each other message that was met. */
+    struct buffer met;
+};
+
+/* False for the lead's own message, and for one that was met before. */
+static bool meet(struct pairing *pairing, const struct record_view *hit, uint64_t mid)
 {
-    for (size_t i = 0; i < index; i++) {
-        if (slice_equal(hits[i].id, hits[index].id) &&
-            slice_equal(hits[i].serial, hits[index].serial)) {
-            return true;
-        }
+    const struct record_view *met = (const void *)pairing->met.data;
+    bool is_new = mid != pairing->lead->mid || !slice_equal(hit->serial, pairing->lead->serial);
+    for (size_t i = 0; is_new && i < pairing->met.size / sizeof *met; i++) {
+        is_new = !slice_equal(met[i].id, hit->id) || !slice_equal(met[i].serial, hit->serial);
     }
-    return false;
+    buffer_append(&pairing->met, hit, is_new ? sizeof *hit : 0);
+    return is_new;
 }
 
 static void join_lead(struct step *step, const struct lead *lead, union story_list own,
@@ -348,6 +358,56 @@ static void join_lead(struct step *step, const struct lead *lead, union story_li
     }
 }
 
+static struct status join_hits(struct step *step, struct pairing *pairing, struct codec_list found)
+{
+    const struct lead *lead = pairing->lead;
+    const struct record_view *hits = found.items;
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < found.count; i++) {
+        uint64_t mid = 0;
+        union story_list others = {0};
+        if (!number_parse(hits[i].id, RECORD_NUMBER_MAX, &mid) || !meet(pairing, &hits[i], mid)) {
+            continue;
+        }
+        if (pairing->own.count == 0) {
+            status = read_messages(step, lead->serial, lead->mid, &pairing->own);
+        }
+        if (!failed(status)) {
+            status = read_messages(step, hits[i].serial, mid, &others);
+        }
+        if (!failed(status)) {
+            join_lead(step, lead, pairing->own, others);
+        }
+    }
+    return status;
+}
+
+/* A hand-over needs a common recipient. So if a list server gives one Message-ID to 5,000 messages, the index still
+ * finds the right one. */
+static struct status join_by_recipients(struct step *step, struct pairing *pairing,
+                                        struct record_query query, union codec_texts recipients)
+{
+    struct index_key *key = &query.keys[query.key_count++];
+    struct status status = OK;
+    key->kind = RECORD_KEY_RECIPIENT;
+    for (size_t i = 0;
+         !failed(status) && i < recipients.count && !revision_reader_is_spent(&step->reader); i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct codec_list found = {0};
+        query.before_sequence = 0;
+        if (record_key_normalise(RECORD_KEY_RECIPIENT, recipients.items[i], buffer, &key->value)) {
+            status = find(step, &query, &found);
+        }
+        if (!failed(status)) {
+            status = join_hits(step, pairing, found);
+        }
+        for (size_t k = 0; k < found.count; k++) {
+            step->reader.read_size += ((const struct record_view *)found.items)[k].body.size;
+        }
+    }
+    return status;
+}
+
 /* Join the lead's message with those that have its Message-ID and this key. One of the two may be empty. */
 static struct status follow_key(struct step *step, const struct lead *lead, struct index_key key)
 {
@@ -359,27 +419,17 @@ static struct status follow_key(struct step *step, const struct lead *lead, stru
         query.keys[query.key_count++] = key;
     }
     struct codec_list found;
-    union story_list own = {0};
-    union story_list others = {0};
-    struct status status = find(step, query, &found);
-    const struct record_view *hits = found.items;
-    for (size_t i = 0; !failed(status) && i < found.count; i++) {
-        uint64_t mid = 0;
-        if (!number_parse(hits[i].id, RECORD_NUMBER_MAX, &mid) || is_repeated(hits, i) ||
-            (mid == lead->mid && slice_equal(hits[i].serial, lead->serial))) {
-            continue;
-        }
-        if (own.count == 0) {
-            status = read_messages(step, lead->serial, lead->mid, &own);
-        }
-        if (!failed(status)) {
-            status = read_messages(step, hits[i].serial, mid, &others);
-        }
-        if (failed(status)) {
-            return status;
-        }
-        join_lead(step, lead, own, others);
+    struct pairing pairing = {.lead = lead};
+    struct status status = find(step, &query, &found);
+    if (!failed(status)) {
+        status = join_hits(step, &pairing, found);
     }
+    const bool has_more = query.before_sequence != 0 && lead->kind != LEAD_SIBLING &&
+                          !(key.kind == RECORD_KEY_RECIPIENT && key.value.size > 0);
+    for (size_t i = 0; !failed(status) && has_more && i < pairing.own.count; i++) {
+        status = join_by_recipients(step, &pairing, query, pairing.own.items[i].whole.recipients);
+    }
+    buffer_release(&pairing.met);
     return status;
 }
 

@@ -578,7 +578,10 @@ static bool list_includes_all(const struct item_rules *rules, const struct codec
                               const struct codec_list *less)
 {
     for (size_t i = 0; i < less->count; i++) {
-        if (!list_includes(rules, list, item_at(rules, less, i))) {
+        /* Two revisions mostly have an item at the same place. */
+        const char *item = item_at(rules, less, i);
+        if (!(i < list->count && rules->includes(item_at(rules, list, i), item)) &&
+            !list_includes(rules, list, item)) {
             return false;
         }
     }

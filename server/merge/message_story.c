@@ -9,40 +9,41 @@
 #include "message_merge.h"
 #include "protocol/record_action.h"
 #include "protocol/record_email.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/roster.h"
 
-static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
+/* The search begins at `likely`. */
+static bool has_outcome(union list_of_message_outcome list, const struct message_outcome *outcome,
+                        size_t likely)
 {
-    const struct message_outcome *outcomes = record->outcomes.items;
-    for (size_t i = 0; i < record->outcomes.count; i++) {
-        if (outcomes[i].rid == outcome->rid && outcomes[i].at_ms == outcome->at_ms &&
-            slice_equal(outcomes[i].disposition, outcome->disposition)) {
+    for (size_t i = 0; i < list.count; i++) {
+        const struct message_outcome *other = &list.items[(likely + i) % list.count];
+        if (other->rid == outcome->rid && other->at_ms == outcome->at_ms &&
+            slice_equal(other->disposition, outcome->disposition)) {
             return true;
         }
     }
     return false;
 }
 
-/* Add the outcomes that the next revision replaced to the history, except a bare "pending" and what
- * was only presumed. */
-static void add_history(const struct message_record *earlier, struct arena *arena,
-                        struct message_story *story)
+/* Add the outcomes that `later` has replaced to the history, except a bare "pending" and what was only presumed. */
+static void add_history(const struct message_record *earlier, const struct message_record *later,
+                        struct arena *arena, union list_of_message_outcome *history)
 {
-    const struct message_outcome *outcomes = earlier->outcomes.items;
-    union list_of_message_outcome *history = &story->history;
-    for (size_t i = 0; i < earlier->outcomes.count; i++) {
-        bool happened = outcomes[i].response.size > 0 ||
-                        disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
-        if (!happened || message_outcome_is_presumed(&outcomes[i]) ||
-            message_outcome_is_handed_on(&story->whole, &outcomes[i]) ||
-            still_holds(&story->whole, &outcomes[i]) || history->count == MESSAGE_OUTCOMES_MAX) {
+    for (size_t i = 0; i < earlier->outcomes.count && history->count < MESSAGE_OUTCOMES_MAX; i++) {
+        const struct message_outcome *outcome = &earlier->outcomes.items[i];
+        if (has_outcome(later->outcomes, outcome, i) ||
+            (outcome->response.size == 0 &&
+             disposition_of_name(outcome->disposition) == MESSAGE_PENDING) ||
+            message_outcome_is_presumed(outcome) || message_outcome_is_handed_on(later, outcome) ||
+            (later->roster.size > 0 && has_outcome(*history, outcome, 0))) {
             continue;
         }
         if (history->items == NULL) {
-            history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
+            history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcome);
         }
-        history->items[history->count++] = outcomes[i];
+        history->items[history->count++] = *outcome;
     }
 }
 
@@ -95,21 +96,86 @@ static bool continues(const struct message_record *message, const struct message
            !replaces_held(message, records, count);
 }
 
-/* Add the first of `count` revisions, to the last message or as the first of another. */
-static void add_revision(const struct record_view *view, const struct message_record *records,
-                         size_t count, struct arena *arena, struct codec_list *stories)
+/* The revisions of one serial and id, oldest first. */
+struct revisions {
+    const struct record_view *views;
+    const struct message_record *records;
+    size_t count;
+};
+
+/* Whether the revision at `at` is a large mailing that tells all that the one before it does of the recipients. The
+ * leader has merged the two if they were stored one after the other, and before all higher ones (ingest.h). */
+static bool is_sequel(struct revisions all, size_t at)
 {
-    struct message_story *story = (struct message_story *)stories->items + stories->count;
-    if (stories->count > 0 && continues(&story[-1].whole, records, count)) {
-        struct message_record earlier = (--story)->whole;
-        message_merge(&earlier, records, arena, &story->whole);
-        add_history(hand_over_undo_apply(&earlier, records, arena), arena, story);
-    } else {
-        stories->count++;
-        *story = (struct message_story){.whole = records[0]};
+    if (at == 0 || at == all.count || all.records[at].roster.size == 0) {
+        return false;
     }
-    story->newest = *view;
-    story->revision_count++;
+    const struct message_record *earlier = &all.records[at - 1];
+    const struct message_record *later = &all.records[at];
+    const uint64_t first = all.views[at - 1].sequence;
+    const uint64_t second = all.views[at].sequence;
+    bool is = first < second && !earlier->supplement && !later->supplement &&
+              earlier->start_ms == later->start_ms &&
+              !message_outcome_yields(&later->overall, &earlier->overall);
+    for (size_t i = 0; is && i < all.count; i++) {
+        const uint64_t own = all.views[i].sequence;
+        is = all.records[i].supplement ||
+             (!all.views[i].is_out_of_order && (own >= second || (i < at && own <= first)));
+    }
+    return is && roster_follows(later->roster, earlier->roster);
+}
+
+/* Like a scan, it is merged without a look at the roster. */
+static struct message_record without_recipients(struct message_record record)
+{
+    record.supplement = true;
+    record.roster = record.response = (struct slice){0};
+    record.outcomes = (union list_of_message_outcome){0};
+    record.overall = (struct message_outcome){0};
+    record.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
+    return record;
+}
+
+/* Merge a further revision into its story. One that has a sequel leaves the recipients to that. So of 72 retries to one
+ * of 5,000 recipients only the last roster is read, and the history comes from the outcomes that each revision lists. */
+static void continue_story(const struct message_record *record, bool follows, bool has_sequel,
+                           struct arena *arena, struct message_story *story)
+{
+    const struct message_record earlier =
+        follows && story->whole.supplement ? without_recipients(story->whole) : story->whole;
+    if (follows) {
+        add_history(hand_over_undo_apply(&record[-1], record, arena), record, arena,
+                    &story->history);
+    }
+    if (follows && has_sequel) {
+        const struct message_record rest = without_recipients(*record);
+        message_merge(&earlier, &rest, arena, &story->whole);
+        return;
+    }
+    message_merge(&earlier, record, arena, &story->whole);
+    add_history(hand_over_undo_apply(&earlier, record, arena), &story->whole, arena,
+                &story->history);
+}
+
+/* Add each revision to the last message, or as the first of another. */
+static void add_revisions(struct revisions all, struct arena *arena, struct codec_list *stories)
+{
+    bool follows = false;
+    for (size_t i = 0; i < all.count; i++) {
+        const struct message_record *record = &all.records[i];
+        const bool has_sequel = is_sequel(all, i + 1);
+        struct message_story *story = (struct message_story *)stories->items + stories->count;
+        if (follows || (stories->count > 0 && continues(&story[-1].whole, record, all.count - i))) {
+            continue_story(record, follows, has_sequel, arena, --story);
+        } else {
+            stories->count++;
+            *story =
+                (struct message_story){.whole = has_sequel ? without_recipients(*record) : *record};
+        }
+        story->newest = all.views[i];
+        story->revision_count++;
+        follows = has_sequel;
+    }
 }
 
 /* A scan that was stored before its message has a time of its own, or the time and keys of another message. */
@@ -144,8 +210,8 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
         .items = arena_alloc(arena, revisions->count, sizeof(struct message_story))};
     struct message_record *records = arena_alloc(arena, revisions->count, sizeof *records);
     struct status status = decode_all(revisions, arena, records);
-    for (size_t i = 0; i < revisions->count && !failed(status); i++) {
-        add_revision(&views[i], &records[i], revisions->count - i, arena, out);
+    if (!failed(status)) {
+        add_revisions((struct revisions){views, records, revisions->count}, arena, out);
     }
     struct message_story *stories = out->items;
     for (size_t i = 0, first = 0; i < out->count && !failed(status);

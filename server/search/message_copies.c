@@ -7,12 +7,18 @@
 
 #include "base/clock.h"
 #include "merge/message_inherit.h"
+#include "merge/message_successors.h"
 #include "protocol/record_email.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 
 /* Records of all appliances that have one MID. */
 #define NAMESAKES_MAX 64
+
+static bool is_archived(struct archive_reach *reach, const struct message_story *story)
+{
+    return message_arrival_ms(&story->whole) < archive_reach_cut_ms(reach, ARCHIVE_MAIL);
+}
 
 /* `*out` is NULL if the copy is not stored. */
 static struct status find_copy(struct store *store, struct archive_reach *reach,
@@ -26,10 +32,9 @@ static struct status find_copy(struct store *store, struct archive_reach *reach,
         .serial = relation->serial.size > 0 ? relation->serial : original->newest.serial,
         .id = slice_of(message_record_id(&(struct message_record){.mid = relation->mid}, id))};
     struct codec_list list;
-    const bool is_archived =
-        message_arrival_ms(&original->whole) < archive_reach_cut_ms(reach, ARCHIVE_MAIL);
-    struct status status = is_archived ? archive_reach_stories(reach, store, arena, &query, &list)
-                                       : message_stories(store, arena, &query, &list);
+    struct status status = is_archived(reach, original)
+                               ? archive_reach_stories(reach, store, arena, &query, &list)
+                               : message_stories(store, arena, &query, &list);
     const struct message_story *stories = list.items;
     *out = NULL;
     for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
@@ -113,11 +118,16 @@ static struct status add_successors(struct store *store, struct archive_reach *r
                                     struct message_family *family, size_t index)
 {
     const struct message_story *story = family->members[index];
-    const union list_of_message_relation relations = story->whole.relations;
+    struct successor_search search = {.store = store, .find = store_find};
+    union list_of_message_relation relations;
     const union delivery_list deliveries = record_deliveries(&story->whole, 0, &family->arena);
     struct takeover next = {0};
-    struct status status = OK;
-    for (size_t i = 0; i < relations.count && !failed(status); i++) {
+    struct status status =
+        message_successors_find(&search, &story->whole, &family->arena, &relations);
+    /* The archive is asked only for the copies that a record lists. */
+    family->is_cut |= search.is_cut || relations.count > MESSAGE_FAMILY_MAX ||
+                      (relations.count >= MESSAGE_RELATIONS_MAX && is_archived(reach, story));
+    for (size_t i = 0; i < relations.count && i < MESSAGE_FAMILY_MAX && !failed(status); i++) {
         const struct message_story *copy = NULL;
         if (message_relation_leads_on(&relations.items[i])) {
             status = find_copy(store, reach, story, &relations.items[i], &family->arena, &copy);

@@ -11,7 +11,8 @@
 #include "protocol/delivery.h"
 #include "search_plan.h"
 
-#define MESSAGE_FAMILY_MAX 64
+/* One submission can give a part to each. */
+#define MESSAGE_FAMILY_MAX STORE_RECORDS_MAX
 
 /* A message, and then the MIDs that it went on as. Zero-initialised is empty. */
 struct message_family {

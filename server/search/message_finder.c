@@ -126,6 +126,14 @@ static void pass_other_revisions(const struct codec_list *hits, struct codec_lis
             found->is_passed = true;
         }
     }
+    /* Those below the revisions that were read are no place either. */
+    for (size_t i = 0; revisions.count == STORY_REVISIONS_MAX && i < hits->count; i++) {
+        struct hit *hit = (struct hit *)hits->items + i;
+        const struct record_view *record = hit->record;
+        hit->is_passed |= record != NULL && record->revision < views->revision &&
+                          record->kind == views->kind && slice_equal(record->id, views->id) &&
+                          slice_equal(record->serial, views->serial);
+    }
 }
 
 static bool is_delegated(const struct message_finder *finder, const struct message_story *story)

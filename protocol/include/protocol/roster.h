@@ -21,6 +21,9 @@
 /* Whether the text is a roster within its limits. An empty one is. */
 bool roster_is_valid(struct slice text);
 
+/* Whether two rosters have the same lines, except that some recipients have got further in `later`. */
+bool roster_follows(struct slice later, struct slice earlier);
+
 /* Give the record an outcome for each recipient, settled. It does nothing without a roster, and
  * nothing more a second time. New lists lie in `arena`. */
 void roster_expand(struct message_record *record, struct arena *arena);
