@@ -212,7 +212,11 @@ static void read_actions(struct names *names, const struct message_record *recor
     read_outcome(names, record->disposition, record->response);
     read_outcome(names, record->overall.disposition, record->overall.response);
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        read_outcome(names, outcomes[i].disposition, outcomes[i].response);
+        /* Thousands of recipients may share one outcome. */
+        if (i == 0 || !slice_equal(outcomes[i].response, outcomes[i - 1].response) ||
+            !slice_equal(outcomes[i].disposition, outcomes[i - 1].disposition)) {
+            read_outcome(names, outcomes[i].disposition, outcomes[i].response);
+        }
     }
     for (size_t i = 0; i < record->relations.count; i++) {
         add_step(names, (struct record_step){.filter = read_filter(relations[i].reason)});

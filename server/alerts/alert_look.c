@@ -707,15 +707,22 @@ static struct status read_archived(struct alert_look *look, const struct story_q
 }
 
 /* The next gateway's log may have been stored after this record. Its message then tells who has received the mail. */
-static struct status read_route(const struct codec_list *revisions, struct arena *arena,
-                                struct message_story *story)
+static struct status read_route(struct store *store, struct codec_list revisions,
+                                struct arena *arena, struct message_story *story)
 {
-    const struct record_view *views = revisions->items;
+    const struct record_view *last =
+        (const struct record_view *)revisions.items + revisions.count - 1;
     struct codec_list list = {0};
-    if (views[revisions->count - 1].revision <= story->newest.revision) {
+    struct status status = OK;
+    if (last->revision <= story->newest.revision) {
         return OK;
     }
-    const struct status status = message_stories_group(revisions, arena, &list);
+    if (last->observed_at_ms == story->newest.observed_at_ms) {
+        status = message_revisions_skip(store, arena, revisions.count - 1, &revisions);
+    }
+    if (!failed(status)) {
+        status = message_stories_group(&revisions, arena, &list);
+    }
     const struct message_story *now = list.items;
     size_t at = 0;
     while (!failed(status) && at < list.count && now[at].newest.revision < story->newest.revision) {
@@ -726,6 +733,21 @@ static struct status read_route(const struct codec_list *revisions, struct arena
         story->whole.relations = now[at].whole.relations;
         story->whole.passed_on = now[at].whole.passed_on;
         message_record_settle(&story->whole);
+    }
+    return status;
+}
+
+/* A change of a large mailing shows in the record and the revision before it. */
+static struct status read_revisions(struct store *store, const struct story_query *query,
+                                    const struct change *change, struct codec_list *out)
+{
+    const struct status status =
+        store_story(store, change->scratch, query, STORY_REVISIONS_MAX, out);
+    for (size_t i = 1; !failed(status) && i < out->count; i++) {
+        const struct record_view *view = (const struct record_view *)out->items + i;
+        if (view->sequence == change->view->sequence && view[-1].sequence < view->sequence) {
+            return message_revisions_skip(store, change->scratch, i - 1, out);
+        }
     }
     return status;
 }
@@ -742,8 +764,7 @@ static struct status read_change(struct alert_look *look, struct change *change)
                                       .time_ms = view->observed_at_ms};
     struct codec_list revisions;
     struct codec_list list = {0};
-    struct status status =
-        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
+    struct status status = read_revisions(store, &query, change, &revisions);
     if (!failed(status)) {
         status = stories_at(&revisions, view->sequence, change, &list);
     }
@@ -755,7 +776,7 @@ static struct status read_change(struct alert_look *look, struct change *change)
     if (failed(status) || at == list.count) {
         return status;
     }
-    status = read_route(&revisions, change->scratch, &story[at]);
+    status = read_route(store, revisions, change->scratch, &story[at]);
     if (failed(status)) {
         return status;
     }

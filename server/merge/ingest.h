@@ -23,7 +23,8 @@
  *   message_merge() has a rule for each field that depends neither on order nor on repetition, and
  *   message_continues() separates messages for which an appliance reused a MID. Both are used
  *   twice. On writing, a part is merged with the parts that are stored, in flight, or earlier in
- *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c).
+ *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c),
+ *   but a roster is not read if the next revision's includes it.
  *   Even a complete record is looked up: another log may tell of its message, or a later line.
  *   A part that was read in another time zone first takes that of the others (zone_shift.h).
  *   A scan keeps its zone, and does not date its message. So its revision may be the highest;
@@ -102,6 +103,8 @@
  * Limits.
  *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
  *     generations of copies. Usually one revision is read, for it includes the earlier ones.
+ *   - Each revision of a large mailing is stored with the whole roster and its keys, because counts
+ *     and the export see only one record of a message.
  *   - One command reads 4 MiB of stored records and holds 3 MiB. A batch that needs more is split.
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised

@@ -5,6 +5,7 @@
  */
 #include "message_story.h"
 
+#include "base/number.h"
 #include "hand_over_undo.h"
 #include "message_merge.h"
 #include "protocol/record_action.h"
@@ -263,24 +264,86 @@ struct status message_stories(struct store *store, struct arena *arena,
     return failed(status) ? status : message_stories_group(&revisions, arena, out);
 }
 
+/* ---- Readers that need neither the history nor the place ---- */
+
+/* A body with a roster lists 100 recipients, and so is larger. */
+#define LARGE_SIZE_MIN 1024U
+
+/* The start of the revision's message if that is a large mailing, and the revision includes all that was stored of it
+ * before (ingest.h). Otherwise 0. Its `fits` must tell whether it has STORE_KEY_LATE. */
+static uint64_t start_if_whole(const struct record_view *view)
+{
+    struct arena arena = {0};
+    struct message_record record;
+    const bool is_whole =
+        view->body.size >= LARGE_SIZE_MIN && !view->fits && !view->is_out_of_order &&
+        !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record)) &&
+        record.roster.size > 0 && record.started && !record.supplement;
+    arena_release(&arena);
+    return is_whole ? record.start_ms : 0;
+}
+
+struct status message_revisions_skip(struct store *store, struct arena *arena, size_t at,
+                                     struct codec_list *revisions)
+{
+    const struct record_view *views = revisions->items;
+    if (at < 2 || views[at].body.size < LARGE_SIZE_MIN) {
+        return OK;
+    }
+    const struct record_query late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
+    const struct story_query query = {.kind = views[at].kind,
+                                      .serial = views[at].serial,
+                                      .id = views[at].id,
+                                      .from_revision = views[at].revision,
+                                      .fits = &late};
+    struct codec_list found = {0};
+    const struct status status = store_story(store, arena, &query, 1, &found);
+    const struct record_view *own = found.items;
+    if (failed(status) || found.count == 0 || own->sequence != views[at].sequence ||
+        start_if_whole(own) == 0) {
+        return status;
+    }
+    struct record_view *kept = arena_alloc(arena, revisions->count, sizeof *kept);
+    size_t count = 0;
+    for (size_t i = 0; i < revisions->count; i++) {
+        if (i >= at || views[i].sequence > own->sequence) {
+            kept[count++] = views[i];
+        }
+    }
+    *revisions = (struct codec_list){kept, count};
+    return OK;
+}
+
 struct status message_stories_applied(struct store *store, struct arena *arena,
                                       const struct story_query *query, size_t *read_size,
                                       struct codec_list *out)
 {
+    const struct record_query late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
     struct record_view views[STORY_REVISIONS_MAX];
     struct story_query rest = *query;
     struct codec_list revisions = {0};
+    /* Down to this revision, only what came after a whole one is read. */
+    uint64_t start_ms = 0;
     *out = (struct codec_list){0};
     rest.below = UINT64_MAX;
+    rest.fits = query->fits != NULL ? query->fits : &late;
     while (revisions.count < STORY_REVISIONS_MAX && rest.below > 0) {
         struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - revisions.count];
         const struct status status = store_earlier(store, arena, &rest, view);
-        if (status.code == STATUS_NOT_FOUND) {
-            break;
-        }
-        if (failed(status)) {
+        if (failed(status) && status.code != STATUS_NOT_FOUND) {
             return status;
         }
+        if (failed(status) || view->revision < start_ms) {
+            rest.below = number_min(rest.below, start_ms);
+            rest.after_sequence = query->after_sequence;
+            start_ms = 0;
+            continue;
+        }
+        if (query->fits == NULL && start_ms == 0) {
+            start_ms = start_if_whole(view);
+            rest.after_sequence = start_ms != 0 ? view->sequence : rest.after_sequence;
+        }
+        view->fits |= query->fits == NULL;
         rest.below = view->revision;
         *read_size += view->body.size + sizeof(struct message_story);
         revisions = (struct codec_list){view, revisions.count + 1};

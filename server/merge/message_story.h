@@ -33,7 +33,8 @@ struct message_story {
 MUST_USE struct status message_stories(struct store *store, struct arena *arena,
                                        const struct story_query *query, struct codec_list *out);
 
-/* The same of all that was applied, on the thread that applies. The bytes that it reads are added to `*read_size`. */
+/* The same of all that was applied, on the thread that applies. The bytes that it reads are added to `*read_size`.
+ * Without `query->fits`, a large mailing has only the history, place and count of its last revisions. */
 MUST_USE struct status message_stories_applied(struct store *store, struct arena *arena,
                                                const struct story_query *query, size_t *read_size,
                                                struct codec_list *out);
@@ -41,6 +42,11 @@ MUST_USE struct status message_stories_applied(struct store *store, struct arena
 /* The same of revisions that were read already: struct record_view, oldest first. */
 MUST_USE struct status message_stories_group(const struct codec_list *revisions,
                                              struct arena *arena, struct codec_list *out);
+
+/* If the revision at `at` is a large mailing that includes those stored before it, leave the lower ones out. That loses
+ * the history, and earlier uses of the MID. From any thread. */
+MUST_USE struct status message_revisions_skip(struct store *store, struct arena *arena, size_t at,
+                                              struct codec_list *revisions);
 
 /* Whether this revision of the story is a scanner's line that came before its message, and was stored with the time of
  * an earlier one with the same MID. That time says nothing of this message. */

@@ -11,7 +11,7 @@ import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, verdict_line
+from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, stamped, verdict_line
 from testenv.releases import release_build
 from testenv.wait import Failure, contains, wait_for
 
@@ -252,6 +252,52 @@ def test_spam_returns_from_a_management_appliance(node: Node, feed: Feed, serial
         feed.mail(*log)
     assert states(node, "ann") == [(9, "delivered")]
     assert mids(node, "class:mail") == mids(node, "class:spam result:released ip:198.51.100.7") == [9]
+
+
+def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
+    """Of 150 recipients, 40 each release a copy. The scanner's log names only the original."""
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 150))]
+    feed.mail("MX", came(1, "198.51.100.7", NAMED + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <{names[rid]}@corp.example>\n" for rid in range(1, 150))
+        + "MID 1 using engine: CASE spam positive\nISQ: Tagging MID 1 for quarantine\nISQ: Quarantined MID 1"))
+    copies = {mid: names[3 * mid] for mid in range(2, 42)}
+    feed.read("MX", "".join(stamped(START_S + 700 + 3 * mid, [
+        f"Start MID {mid} ICID 0 (ISQ Released Message)", f"ISQ: Reinjected MID 1 as MID {mid}",
+        f"MID {mid} ICID 0 RID 0 To: <{name}@corp.example>", *DELIVERED.format(mid=mid).splitlines(),
+        f"Message finished MID {mid} done"]) for mid, name in copies.items()))
+    for mid in (2, 33, 34, 41):
+        assert states(node, copies[mid]) == [(mid, "delivered")]
+    assert states(node, "p1x") == [(1, "held")]
+    assert sorted(row["record"]["mid"] for row in node.call("records.show", {"mid": 41})["records"]) == [1, *copies]
+    feed.read("MX", stamped(START_S, "sophos  antivirus - MID 1 0 - Virus 'Troj/Test' 'body.scan/a.exe' 1 0"))
+    assert mids(node, "class:threat result:delivered") == list(copies)
+
+
+@pytest.mark.parametrize("order", (1, -1), ids=("in_order", "return_first"))
+def test_many_held_messages_with_one_message_id(node: Node, feed: Feed, order: int) -> None:
+    held = "".join(came(mid, "198.51.100.7", NAMED + "MID {mid} using engine: CASE spam positive\n"
+                        "New SMTP DCID {mid} interface 192.0.2.10 address 192.0.2.99 port 6025\n" + DELIVERED
+                        + " (external quarantine)\nMID {mid} RID [0] Response 'ok:  Message 9{mid}00 accepted'", f"p{mid}x")
+                   for mid in range(1, 41))
+    back = "".join(came(100 + mid, "192.0.2.99", NAMED + DELIVERED, f"p{mid}x") for mid in range(1, 40))
+    for log in [("MX", held, START_S), ("MX", back, START_S + 3600)][::order]:
+        feed.mail(*log)
+    assert mids(node, "result:quarantined") == [40]
+    assert states(node, "p1x") == [(101, "delivered")]
+
+
+def test_more_returns_than_a_record_lists(node: Node, feed: Feed) -> None:
+    rids = list(range(41))
+    feed.mail("MX", came(1, "198.51.100.7", NAMED + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <p{rid}x@corp.example>\n" for rid in rids[1:])
+        + "MID 1 using engine: CASE spam positive\nNew SMTP DCID 1 interface 192.0.2.10 address 192.0.2.99 port 6025\n"
+        f"Message done DCID 1 MID 1 to RID {rids} (external quarantine)\n"
+        f"MID 1 RID {rids} Response 'ok:  Message 900 accepted'"))
+    feed.mail("MX", "".join(came(100 + rid, "192.0.2.99", NAMED + DELIVERED, f"p{rid}x") for rid in rids[1:]),
+              START_S + 3600)
+    for rid in (1, 33, 40):
+        assert states(node, f"p{rid}x") == [(100 + rid, "delivered")]
+    assert states(node, "ann") == [(1, "held")]
 
 
 @pytest.mark.parametrize("action", ("drop-attachments-by-name", "drop-macro-enabled-attachments"))
