@@ -20,10 +20,8 @@
 
 struct slice message_hold_name(struct slice text)
 {
-    const struct message_record alone = {
-        .disposition = slice_of(message_disposition_name(MESSAGE_QUARANTINED)), .response = text};
-    struct slice names[RECORD_NAMES_MAX];
-    return record_names(&alone, RECORD_NAME_QUARANTINE, names) > 0 ? names[0] : (struct slice){0};
+    const struct slice name = record_step_of_hold(text).quarantine;
+    return name.size > 0 ? name : (struct slice){0};
 }
 
 /* CEF writes the name of a quarantine in capitals. */

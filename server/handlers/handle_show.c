@@ -94,7 +94,8 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
     const struct message_story *stories = list.items;
     const struct message_story *relative = near != NULL ? find_relative(&list, near) : NULL;
     for (size_t i = 0; i < list.count && !failed(status); i++) {
-        if ((near == NULL || &stories[i] == relative) && !is_shown(show, &stories[i])) {
+        if ((relative != NULL ? &stories[i] == relative : near == NULL) &&
+            !is_shown(show, &stories[i])) {
             status = record_page_add(&show->page, &stories[i]);
         }
     }

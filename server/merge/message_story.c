@@ -215,7 +215,7 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
         add_revisions((struct revisions){views, records, revisions->count}, arena, out);
     }
     struct message_story *stories = out->items;
-    for (size_t i = 0, first = 0; i < out->count && !failed(status);
+    for (size_t i = 0, first = 0; first < revisions->count && !failed(status);
          first += stories[i++].revision_count) {
         find_place(&stories[i], &views[first], &records[first]);
         roster_expand(&stories[i].whole, arena);

@@ -36,31 +36,38 @@ static struct message_relation relation_to(const struct message_record *message,
                                      .serial = arena_copy(arena, next->serial)};
 }
 
+/* A body that does not decode fails where its own message is read. */
+static void add_hit(const struct record_view *hit, const struct message_record *message,
+                    struct arena *arena, struct buffer *found)
+{
+    struct arena scratch = {0};
+    struct message_record next;
+    if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, hit->body, &scratch, &next))) {
+        const struct message_relation relation = relation_to(message, &next, arena);
+        buffer_append(found, &relation, relation.mid != 0 ? sizeof relation : 0);
+    }
+    arena_release(&scratch);
+}
+
 static struct status collect(struct successor_search *search, struct record_query query,
                              const struct message_record *message, struct arena *arena,
                              struct buffer *found)
 {
-    struct status status = OK;
-    size_t page_count = 0;
-    do {
+    for (size_t page_count = 0; page_count < PAGES_MAX; page_count++) {
         struct arena scratch = {0};
         struct codec_list page = {0};
-        status = search->find(search->store, &scratch, &query, PAGE_COUNT, &page,
-                              &query.before_sequence);
-        const struct record_view *views = page.items;
+        const struct status status = search->find(search->store, &scratch, &query, PAGE_COUNT,
+                                                  &page, &query.before_sequence);
         for (size_t i = 0; !failed(status) && i < page.count; i++) {
-            struct message_record next;
-            /* A body that does not decode fails where its own message is read. */
-            if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, &scratch,
-                                     &next))) {
-                const struct message_relation relation = relation_to(message, &next, arena);
-                buffer_append(found, &relation, relation.mid != 0 ? sizeof relation : 0);
-            }
+            add_hit((const struct record_view *)page.items + i, message, arena, found);
         }
         arena_release(&scratch);
-    } while (!failed(status) && query.before_sequence != 0 && ++page_count < PAGES_MAX);
-    search->is_cut |= page_count == PAGES_MAX;
-    return status;
+        if (failed(status) || query.before_sequence == 0) {
+            return status;
+        }
+    }
+    search->is_cut = true;
+    return OK;
 }
 
 static int compare_ends(const void *left, const void *right)

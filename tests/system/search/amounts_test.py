@@ -135,7 +135,8 @@ def test_policies_and_log_entries(node: Node) -> None:
     assert "DMARC policy" not in str(search(node, "dmarc_policy:reject")["freshness"])
     feed(node, at(1, *arrives(6, 1, "DMARC: Verification failed"), *delivers(6), ends(6)))
     assert "DMARC policy" in str(search(node, "dmarc_policy:reject")["freshness"])
-    links = [f"MID 7 URL https://a.test/{i} has reputation 0.0 matched Condition: URL Reputation Rule" for i in range(40)]
+    links = [f"MID 7 URL https://a.test/{i} has reputation 0.0 matched Condition: URL Reputation Rule"
+             for i in range(40)]
     feed(node, at(2, *arrives(7, 1, "DMARC: Verification passed"), *links, "MID 7 Custom Log Entry: After the links",
                   "MID 7 antivirus positive 'Worm'", *delivers(7), ends(7)))
     finds(node, {"log_entry:links class:threat": [7]})

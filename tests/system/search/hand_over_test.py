@@ -254,6 +254,23 @@ def test_spam_returns_from_a_management_appliance(node: Node, feed: Feed, serial
     assert mids(node, "class:mail") == mids(node, "class:spam result:released ip:198.51.100.7") == [9]
 
 
+def test_a_large_mailing_is_retried(node: Node, feed: Feed) -> None:
+    """One mailbox is full. Then AMP convicts a file."""
+    rids = list(range(149))
+    feed.mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <p{rid}x@corp.example>\n" for rid in range(1, 150))
+        + f"Message done DCID 1 MID 1 to RID {rids}").replace("Message finished MID 1 done\n", ""))
+    for hour in range(1, 6):
+        feed.mail("OUT", f"Delayed: DCID {hour + 1} MID 1 to RID 149 - 4.1.0 - Unknown address error "
+                  "('452', ['Full']) []", START_S + 3600 * hour)
+    row, = node.call("records.show", {"mid": 1})["records"]
+    assert [(one["rid"], one["at_ms"]) for one in row["history"] if one["disposition"] == "pending"] == [
+        (149, (START_S + 3600 * hour) * 1000) for hour in range(1, 5)]
+    assert (states(node, "p1x"), states(node, "p149x")) == ([(1, "delivered")], [(1, "waiting")])
+    feed.mail("OUT", verdict_line(SHA256, int(time.time())), time.time())
+    wait_for("the alert", lambda: "W32.Late" in str(node.call("alert.list")))
+
+
 def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
     """Of 150 recipients, 40 each release a copy. The scanner's log names only the original."""
     names = ["ann", *(f"p{rid}x" for rid in range(1, 150))]
@@ -275,14 +292,18 @@ def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
 
 @pytest.mark.parametrize("order", (1, -1), ids=("in_order", "return_first"))
 def test_many_held_messages_with_one_message_id(node: Node, feed: Feed, order: int) -> None:
-    held = "".join(came(mid, "198.51.100.7", NAMED + "MID {mid} using engine: CASE spam positive\n"
-                        "New SMTP DCID {mid} interface 192.0.2.10 address 192.0.2.99 port 6025\n" + DELIVERED
-                        + " (external quarantine)\nMID {mid} RID [0] Response 'ok:  Message 9{mid}00 accepted'", f"p{mid}x")
+    def mail(mid: int, address: str, pair: int, end: str) -> str:
+        return came(mid, address, NAMED + f"MID {mid} ICID {mid} RID 1 To: <q{pair}x@corp.example>\n" + end,
+                    f"p{pair}x")
+    done = "Message done DCID {mid} MID {mid} to RID [0, 1]"
+    held = "".join(mail(mid, "198.51.100.7", mid, "MID {mid} using engine: CASE spam positive\n"
+                        "New SMTP DCID {mid} interface 192.0.2.10 address 192.0.2.99 port 6025\n" + done
+                        + " (external quarantine)\nMID {mid} RID [0, 1] Response 'ok:  Message 9{mid}00 accepted'")
                    for mid in range(1, 41))
-    back = "".join(came(100 + mid, "192.0.2.99", NAMED + DELIVERED, f"p{mid}x") for mid in range(1, 40))
+    back = mail(101, "192.0.2.99", 1, done)
     for log in [("MX", held, START_S), ("MX", back, START_S + 3600)][::order]:
         feed.mail(*log)
-    assert mids(node, "result:quarantined") == [40]
+    assert mids(node, "result:quarantined") == list(range(2, 41))
     assert states(node, "p1x") == [(101, "delivered")]
 
 

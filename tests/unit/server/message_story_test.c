@@ -19,7 +19,7 @@ enum { RECIPIENTS = 400, SLOW = 20, REVISIONS = 60, SEEDS = 12 };
 static struct arena arena;
 static size_t fold_count;
 
-/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming) */
+/* NOLINTBEGIN(*-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming) */
 __typeof__(roster_fold) __real_roster_fold, __wrap_roster_fold;
 
 void __wrap_roster_fold(struct message_record *record, struct slice other,
@@ -28,7 +28,7 @@ void __wrap_roster_fold(struct message_record *record, struct slice other,
     fold_count++;
     __real_roster_fold(record, other, more, memory);
 }
-/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming) */
 
 /* What has happened, and the records that a leader has stored of it. */
 struct model {
