@@ -26,16 +26,17 @@ static bool has_values(const struct codec *codec, const void *value);
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static inline bool is_zero(const struct codec_field *field, const void *member)
 {
-    switch (field->kind) {
-    case CODEC_U64: return *(const uint64_t *)member == 0;
-    case CODEC_BOOL: return !*(const bool *)member;
-    case CODEC_TEXT:
-    case CODEC_BYTES: return ((const struct slice *)member)->size == 0;
-    case CODEC_LIST:
-    case CODEC_TEXTS: return ((const struct codec_list *)member)->count == 0;
-    case CODEC_MESSAGE: break;
+    _Static_assert(offsetof(struct slice, size) == offsetof(struct codec_list, count), "alike");
+    if (field->kind == CODEC_MESSAGE) {
+        return !has_values(field->of, member);
     }
-    return !has_values(field->of, member);
+    if (field->kind == CODEC_BOOL) {
+        return !*(const bool *)member;
+    }
+    if (field->kind == CODEC_U64) {
+        return *(const uint64_t *)member == 0;
+    }
+    return *(const size_t *)((const char *)member + offsetof(struct slice, size)) == 0;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
@@ -110,14 +111,17 @@ struct status codec_bad_field(const struct codec *codec, const struct codec_fiel
 
 #define REPEAT_SIZE_MIN 5 /* A reference takes up to 3 bytes. */
 #define REPEATS_MAX 64
+#define REPEAT_HASH_BITS 8U
 
 /* CODEC_SHORT: where the values stand that a later one may refer to. */
 struct repeats {
     size_t places[REPEATS_MAX];
     size_t sizes[REPEATS_MAX];
+    /* Values with one hash form a chain. A link is 1 more than an index, and 0 is the end. */
+    uint8_t firsts[1U << REPEAT_HASH_BITS];
+    uint8_t nexts[REPEATS_MAX];
     size_t count;
-    uint64_t size_bits; /* A bit for each of the sizes, modulo 64: most values need no search. */
-    size_t gain;        /* Bytes of the values that were replaced. */
+    size_t gain; /* Bytes of the values that were replaced. */
 };
 
 struct encoder {
@@ -139,10 +143,12 @@ static int shorten(struct encoder *encoder, size_t place)
     if (size < REPEAT_SIZE_MIN || repeats->gain + size > CODEC_SHORT_GAIN_MAX) {
         return 0;
     }
-    const uint64_t size_bit = UINT64_C(1) << size % 64;
-    const size_t candidates = (repeats->size_bits & size_bit) != 0 ? repeats->count : 0;
-    repeats->size_bits |= size_bit;
-    for (size_t i = 0; i < candidates; i++) {
+    uint32_t end;
+    memcpy(&end, bytes + place + size - sizeof end, sizeof end);
+    uint8_t *first =
+        &repeats->firsts[(end + (uint32_t)size) * 0x9E3779B1U >> (32U - REPEAT_HASH_BITS)];
+    for (size_t link = *first; link != 0; link = repeats->nexts[link - 1]) {
+        const size_t i = link - 1;
         size_t distance = place - repeats->places[i];
         if (repeats->sizes[i] == size && distance <= INT16_MAX &&
             memcmp(bytes + repeats->places[i], bytes + place, size) == 0) {
@@ -153,7 +159,9 @@ static int shorten(struct encoder *encoder, size_t place)
     }
     if (repeats->count < REPEATS_MAX) {
         repeats->places[repeats->count] = place;
-        repeats->sizes[repeats->count++] = size;
+        repeats->sizes[repeats->count] = size;
+        repeats->nexts[repeats->count++] = *first;
+        *first = (uint8_t)repeats->count;
     }
     return 0;
 }
@@ -227,10 +235,9 @@ static uint64_t present_fields(const struct codec *codec, uint64_t level, const 
     uint64_t present = 0;
     for (size_t i = 0; i < codec->field_count; i++) {
         const struct codec_field *field = &codec->fields[i];
-        if (!field->optional ||
-            (!is_zero(field, (const char *)value + field->offset) && field->level <= level)) {
-            present |= UINT64_C(1) << i;
-        }
+        /* Without a branch, which would often be mispredicted. */
+        const uint64_t is_set = !is_zero(field, (const char *)value + field->offset);
+        present |= ((is_set & (field->level <= level)) | !field->optional) << i;
     }
     return present;
 }
@@ -267,9 +274,9 @@ __attribute__((flatten)) static void encode_message(struct encoder *encoder,
 static struct status encode(const struct codec *codec, enum codec_dialect dialect, uint64_t level,
                             const void *value, struct buffer *out)
 {
-    struct repeats repeats; /* Its tables need no zeros. */
+    struct repeats repeats; /* Its other tables need no zeros. */
     repeats.count = repeats.gain = 0;
-    repeats.size_bits = 0;
+    memset(repeats.firsts, 0, sizeof repeats.firsts);
     struct encoder encoder = {
         .out = out, .repeats = &repeats, .dialect = dialect, .level = level, .status = OK};
     size_t size_before = out->size;

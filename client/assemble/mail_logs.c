@@ -473,6 +473,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         return OK;
     }
     struct status status = begin_anew(logs, event);
+    status = failed(status) ? status : mail_memory_tell_delay(&logs->memory, event);
     if (!failed(status)) {
         status = mail_memory_touch(&logs->memory, event->mid, &message);
     }

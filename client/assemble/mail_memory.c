@@ -9,6 +9,7 @@
 
 #include "base/alloc.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "mail_content.h"
 #include "protocol/record_making.h"
@@ -17,6 +18,10 @@
 /* If appliances take turns, none is awaited after so much progress; one whose clock is far ahead
  * becomes idle only then. */
 #define TURN_PROGRESS_MAX_MS (30 * DAY_MS)
+
+/* Records of one message that are given out only to tell of a delay. A large mailing's each repeat its roster. */
+#define DELAY_RECORDS_MAX 32U
+#define LARGE_DELAY_RECORDS_MAX 2U
 
 _Static_assert(RECORD_NUMBER_MAX < MAIL_CONNECTION_KEY, "numbers fit a key");
 
@@ -140,6 +145,7 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     }
     message->revision_min = record->revision + 1;
     message->has_news = false;
+    message->delayed_ms = 0;
     return memory->on_record(memory->record_context, record, message->position);
 }
 
@@ -406,6 +412,28 @@ struct status mail_memory_touch(struct mail_memory *memory, uint64_t id, struct 
     return OK;
 }
 
+/* "pending till ..." only says when the next attempt is. */
+static bool is_delay(const struct mail_event *event)
+{
+    return event->kind == MAIL_POSSIBLE ||
+           (event->kind == MAIL_DELAYED && !slice_begins(event->text, "pending "));
+}
+
+struct status mail_memory_tell_delay(struct mail_memory *memory, const struct mail_event *event)
+{
+    const bool is_attempt = is_delay(event) || event->kind == MAIL_DELIVERY_START ||
+                            event->kind == MAIL_DELIVERED || event->kind == MAIL_BOUNCED;
+    struct message *message = is_attempt ? mail_memory_find(memory, event->mid) : NULL;
+    if (message == NULL || message->delayed_ms == 0 || memory->options.once ||
+        message->delayed_ms >= memory->now_ms ||
+        message->delay_count >=
+            (message->facts.is_large ? LARGE_DELAY_RECORDS_MAX : DELAY_RECORDS_MAX)) {
+        return OK;
+    }
+    message->delay_count++;
+    return give_out(memory, message, NULL);
+}
+
 /* The flag of a start tells of a release. */
 static bool starts_unconnected(const struct mail_event *event)
 {
@@ -445,6 +473,9 @@ void mail_memory_learn(struct mail_memory *memory, struct message *message,
     message->list->size += message->facts.bytes.size - size;
     message->has_news = true;
     follow_state(memory, message, event);
+    if (is_delay(event)) {
+        message->delayed_ms = memory->now_ms;
+    }
 }
 
 void mail_memory_inherit(struct message *message, const struct mail_facts *facts)

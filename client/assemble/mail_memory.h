@@ -87,6 +87,11 @@ static inline bool message_is_open(const struct message *message)
     return message->list == &message->owner->lists[MESSAGE_OPEN];
 }
 
+/* A record has only the last outcome of each recipient. So before the event tells of another attempt, this gives out a
+ * message whose delay no record has told, as a silence would have. */
+MUST_USE struct status mail_memory_tell_delay(struct mail_memory *memory,
+                                              const struct mail_event *event);
+
 /* Open a known message again, without taking the current line for one of its own. */
 void mail_memory_reopen(struct mail_memory *memory, struct message *message);
 

@@ -45,6 +45,10 @@ struct message {
     uint64_t scan_revision;
     /* When an unknown line last named its MID; 0 if none has since it was judged. */
     uint64_t unknown_ms;
+    /* Of its last delay, until a record has told that; otherwise 0. */
+    uint64_t delayed_ms;
+    /* Records that were given out only to tell of a delay. */
+    unsigned delay_count;
     /* No line but its finish has followed that one. */
     bool ends_unknown;
     bool has_sender_line;

@@ -38,13 +38,18 @@ const char *record_key_kind_name(enum record_key_kind kind)
     return key_row_get(kind)->name;
 }
 
+static bool is_called(struct slice text, const char *name)
+{
+    return name != NULL && text.size > 0 && *(const char *)text.data == name[0] &&
+           slice_is(text, name);
+}
+
 /* By number, since the types of observables come first there, and every record has them. */
 bool record_key_kind_parse(struct slice name, enum record_key_kind *out)
 {
     for (int kind = 1; kind < RECORD_KEY_KIND_END; kind++) {
         const struct key_row *row = by_number[kind];
-        if (slice_equal(name, slice_of(row->name)) ||
-            (row->pair_alias != NULL && slice_equal(name, slice_of(row->pair_alias)))) {
+        if (is_called(name, row->name) || is_called(name, row->pair_alias)) {
             *out = row->kind;
             return true;
         }

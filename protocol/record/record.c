@@ -109,8 +109,8 @@ static struct status check_outcomes(const struct message_record *record)
 /* A codec limits only the number of texts in a list. */
 static bool has_long_text(const struct fact_row *row, const struct message_record *record)
 {
-    const union codec_texts *list = fact_get(row, record);
-    for (size_t i = 0; row->field.kind == CODEC_TEXTS && i < list->count; i++) {
+    const union codec_texts *list = row->field.kind == CODEC_TEXTS ? fact_get(row, record) : NULL;
+    for (size_t i = 0; list != NULL && i < list->count; i++) {
         if (list->items[i].size > row->text_size_max) {
             return true;
         }
@@ -367,7 +367,9 @@ static bool has_keyed_addresses(const struct message_record *record)
         has = is_keyed_address(record->recipients.items[i]);
     }
     for (size_t i = 0; has && i < record->outcomes.count; i++) {
-        has = is_keyed_address(record->outcomes.items[i].recipient);
+        const struct slice address = record->outcomes.items[i].recipient;
+        has = (i < record->recipients.count && slice_equal(address, record->recipients.items[i])) ||
+              is_keyed_address(address);
     }
     return has;
 }

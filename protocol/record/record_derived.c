@@ -413,10 +413,20 @@ bool record_name_kind_of(enum record_key_kind key, enum record_name_kind *out)
     return false;
 }
 
+/* Most mail has no finding, and its verdicts are not read again. */
+static bool may_have_finding(const struct collector *to)
+{
+    return to->only_looks || (to->kinds >> RECORD_KEY_VERDICT & 1U) != 0;
+}
+
 static void collect_names(struct collector *to, const struct message_record *record)
 {
     struct slice names[RECORD_NAMES_MAX];
+    const bool may_have_threat = may_have_finding(to) || record->request.threat.size > 0;
     for (size_t i = 0; i < COUNT(name_kinds); i++) {
+        if (name_kinds[i].name == RECORD_NAME_THREAT && !may_have_threat) {
+            continue;
+        }
         size_t count = record_names(record, name_kinds[i].name, names);
         for (size_t k = 0; k < count; k++) {
             collect_name(to, name_kinds[i].key, names[k]);
@@ -532,9 +542,7 @@ static void collect_deliveries(struct collector *to, const struct message_record
             collect_delivery_term(to, slice_of(terms[k]));
         }
     }
-    /* Most mail has no finding, and its verdicts are not read again. */
-    const bool may_have_finding = to->only_looks || (to->kinds >> RECORD_KEY_VERDICT & 1U) != 0;
-    if (may_have_finding && record_disarmed(record) != NULL) {
+    if (may_have_finding(to) && record_disarmed(record) != NULL) {
         collect(to, RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_DISARMED));
     }
 }

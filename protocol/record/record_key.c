@@ -43,8 +43,11 @@ static struct slice without_brackets(struct slice text, char open, char close)
 /* Letters a name may have; bytes above ASCII are of an internationalised name. */
 static bool is_name_byte(char c)
 {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||
-           ((unsigned char)c & 0x80U) != 0;
+    /* A bit for each byte: "-" and the digits, "_" and the small letters, and all above ASCII. */
+    static const uint64_t bits[] = {UINT64_C(0x3FF) << '0' | UINT64_C(1) << '-',
+                                    UINT64_C(0x3FFFFFF) << 'a' % 64 | UINT64_C(1) << '_' % 64,
+                                    UINT64_MAX, UINT64_MAX};
+    return (bits[(uint8_t)c / 64] >> (uint8_t)c % 64 & 1U) != 0;
 }
 
 static bool is_digit(char c)
@@ -62,32 +65,22 @@ static bool all_digits(const char *text, size_t size)
     return size > 0;
 }
 
-static bool is_label(const char *label, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        if (!is_name_byte(label[i])) {
-            return false;
-        }
-    }
-    return size > 0 && size <= LABEL_SIZE_MAX;
-}
-
 /* More than one label, the last not a number: "1.2.3.4" is an address and "localhost" tells nobody
  * anything. */
 static bool is_domain(const char *name, size_t size)
 {
-    const char *dot = memchr(name, '.', size);
-    bool has_dot = dot != NULL;
-    while (dot != NULL) {
-        size_t label_size = (size_t)(dot - name);
-        if (!is_label(name, label_size)) {
+    size_t label = 0; /* Where the present one begins. */
+    for (size_t i = 0; i < size; i++) {
+        if (is_name_byte(name[i])) {
+            continue;
+        }
+        if (name[i] != '.' || i == label || i - label > LABEL_SIZE_MAX) {
             return false;
         }
-        name += label_size + 1;
-        size -= label_size + 1;
-        dot = memchr(name, '.', size);
+        label = i + 1;
     }
-    return has_dot && is_label(name, size) && !all_digits(name, size);
+    return label > 0 && label < size && size - label <= LABEL_SIZE_MAX &&
+           !all_digits(name + label, size - label);
 }
 
 static size_t normalise_domain(struct slice text, char *room)
@@ -146,12 +139,12 @@ static size_t normalise_sha256(struct slice text, char *room)
 static bool is_printable(struct slice text)
 {
     const unsigned char *bytes = text.data;
+    uint8_t bad = 0;
+    /* Without an early end, the compiler tests 16 bytes at once. */
     for (size_t i = 0; i < text.size; i++) {
-        if (bytes[i] <= ' ' || bytes[i] == 0x7f || bytes[i] == '<' || bytes[i] == '>') {
-            return false;
-        }
+        bad |= (bytes[i] <= ' ') | (bytes[i] == 0x7f) | (bytes[i] == '<') | (bytes[i] == '>');
     }
-    return slice_is_text(text);
+    return bad == 0 && slice_is_text(text);
 }
 
 /* Where the host of a URL ends: port and path do not belong to it. */

@@ -176,7 +176,8 @@ struct record_step record_step_of_hold(struct slice text)
 
 static void read_outcome(struct names *names, struct slice disposition, struct slice response)
 {
-    if (message_disposition_is(disposition, MESSAGE_DELIVERED)) {
+    if (message_disposition_is(disposition, MESSAGE_DELIVERED) ||
+        (disposition.size == 0 && response.size == 0)) {
         return;
     }
     const bool is_held = message_disposition_is(disposition, MESSAGE_QUARANTINED);

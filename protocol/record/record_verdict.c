@@ -118,7 +118,8 @@ static bool fits(const char *at, const char *end, const char *pattern)
         if (*pattern == '#') {
             return is_malicious_score(at, end);
         }
-        if (at == end || (*pattern != '*' && byte_lower(*pattern) != byte_lower(*at))) {
+        if (at == end ||
+            (*pattern != *at && *pattern != '*' && byte_lower(*pattern) != byte_lower(*at))) {
             return false;
         }
         at = *pattern == '*' ? skip_word(at, end) : at + 1;
@@ -131,8 +132,13 @@ static bool fits(const char *at, const char *end, const char *pattern)
 static ALWAYS_INLINE bool fits_row(const char *at, const char *end, const char *pattern)
 {
     const size_t size = strcspn(pattern, "*#");
-    return at < end && byte_lower(*pattern) == byte_lower(*at) && size <= (size_t)(end - at) &&
-           byte_lower(pattern[size - 1]) == byte_lower(at[size - 1]) && fits(at, end, pattern);
+    if (at == end || byte_lower(*pattern) != byte_lower(*at) || size > (size_t)(end - at) ||
+        byte_lower(pattern[size - 1]) != byte_lower(at[size - 1])) {
+        return false;
+    }
+    /* Logs mostly have the row's own letter case. */
+    const size_t same = memcmp(at, pattern, size) == 0 ? size : 0;
+    return fits(at + same, end, pattern + same);
 }
 
 const char *record_verdict_class(struct slice verdict)

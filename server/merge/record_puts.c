@@ -45,37 +45,31 @@ struct maker {
     struct judgement_finder judgements;
 };
 
-static void index_record(const struct message_record *record, uint64_t level, bool is_late,
-                         struct arena *arena, union list_of_index_key *out)
+/* Nearly every record of a block has such a value. Spelled out, it compresses better than as references, which
+ * differ. And no body has the name of a network. */
+static bool is_spelled(enum record_key_kind kind)
 {
-    struct record_key_list keys;
-    record_keys_at_level(record, level, arena, &keys);
-    struct index_key *index = arena_alloc(arena, keys.count + 1, sizeof *index);
-    for (size_t i = 0; i < keys.count; i++) {
-        index[i] = (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
-    }
-    if (is_late) {
-        index[keys.count++] = STORE_KEY_LATE;
-    }
-    *out = (union list_of_index_key){.items = index, .count = keys.count};
+    return key_row_get(kind)->is_broad || kind == RECORD_KEY_NETWORK;
 }
 
-/* The same keys as references into the body, which the put must have already. */
+/* The record's keys, mostly as references into the body, which the put must have already. */
 static struct status pack_keys(struct maker *maker, const struct message_record *record,
                                bool is_late, struct record_put *put)
 {
+    const struct record_put bodiless = {.serial = put->serial, .id = put->id};
     struct buffer *packed = &maker->packed;
-    union list_of_index_key keys = {0};
-    index_record(record, maker->options->level, is_late, &maker->keys, &keys);
-    const struct index_key *items = keys.items;
+    struct record_key_list keys;
+    record_keys_at_level(record, maker->options->level, &maker->keys, &keys);
     buffer_reserve(packed, USUAL_SIZE);
     bool done = true;
-    for (size_t i = 0; done && i < keys.count; i++) {
-        /* Only a roster of international names can grow so much, and its keys come last. */
-        const bool fits = packed->size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
-        done = !(fits || items[i].kind == STORE_KEY_LATE.kind) ||
-               record_put_pack_key(put, &items[i], packed);
+    /* Only a roster of international names can grow so much, and its keys come last. */
+    const size_t size_max = STORE_KEYS_SIZE_MAX - (size_t)2 * STORE_KEY_SIZE_MAX;
+    for (size_t i = 0; done && i < keys.count && packed->size < size_max; i++) {
+        const struct record_key *key = &keys.items[i];
+        done = record_put_pack_key(is_spelled(key->kind) ? &bodiless : put,
+                                   &(struct index_key){key->kind, key->value}, packed);
     }
+    done = done && (!is_late || record_put_pack_key(put, &STORE_KEY_LATE, packed));
     put->packed_keys = arena_copy(maker->options->arena, buffer_slice(packed));
     buffer_clear(packed);
     arena_reset(&maker->keys);

@@ -74,13 +74,14 @@ struct status daemon_propose(struct daemon *daemon, const struct command *comman
     own->proposal.context = own;
     own->done = done;
     own->argument = argument;
-    struct buffer bytes = {0};
-    struct status status = store_encode_command(daemon->store, &stamped, &bytes);
+    struct buffer *bytes = &daemon->scratch;
+    buffer_clear(bytes);
+    struct status status = store_encode_command(daemon->store, &stamped, bytes);
     if (!failed(status)) {
-        status = consensus_propose(daemon->consensus, &own->proposal, buffer_slice(&bytes),
+        status = consensus_propose(daemon->consensus, &own->proposal, buffer_slice(bytes),
                                    on_own_proposed);
     }
-    buffer_release(&bytes);
+    buffer_clear(bytes);
     if (failed(status)) {
         free(own);
     }

@@ -12,6 +12,7 @@
 #include "protocol/note_list.h"
 #include "protocol/record_route.h"
 #include "reports/affected_links.h"
+#include "store/appliance.h"
 
 /* Most sites have mail to their partners' gateways, and every answer waits for this look. */
 #define READ_COUNT_MAX 32U
@@ -66,11 +67,20 @@ static struct status visit_first(void *context, const struct message_story *stor
     return looking->report->status;
 }
 
+/* A message is only taken over by another appliance. */
+static bool may_have_two_gateways(struct report *report)
+{
+    bool has_several = false;
+    return archive_reach_cut_ms(report->reach, ARCHIVE_ALL) != 0 ||
+           failed(store_has_several_serials(report->store, &report->arena, &has_several)) ||
+           has_several;
+}
+
 void search_hand_over_note(struct report *report, const struct search_answer *answer)
 {
     const struct search_choice key = {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_TO_GATEWAY)};
     if (!answer->is_empty && search_archive_scope(answer->plan) != ARCHIVE_WEB &&
-        store_key_level(report->store) >= RECORD_DELIVERY_LEVEL &&
+        may_have_two_gateways(report) && store_key_level(report->store) >= RECORD_DELIVERY_LEVEL &&
         finds((struct looking){.report = report}, *answer->plan, key, visit_first)) {
         note_list_add(&answer->freshness->notes, answer->arena, CODED_PASSED_TWO_GATEWAYS());
     }

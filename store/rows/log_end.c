@@ -121,7 +121,7 @@ static bool is_accepted(struct codec_list stored, const struct log_gap *silence)
 
 struct codec_list log_end_add_silences(struct txn *txn, struct codec_list stored, uint64_t now_ms)
 {
-    struct appliance_row *rows = arena_alloc(txn->arena, STORE_APPLIANCES_MAX, sizeof *rows);
+    struct appliance_row *rows = arena_reserve(txn->arena, STORE_APPLIANCES_MAX, sizeof *rows);
     const size_t row_count = appliance_rows(txn, rows);
     struct log_gap *gaps = arena_alloc(txn->arena, stored.count + row_count + 1, sizeof *gaps);
     size_t count = stored.count;

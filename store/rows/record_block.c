@@ -18,8 +18,8 @@
 #define HEADER_SIZE 9U
 #define PLACE_SIZE 6U
 
-/* Level 6 saves a twentieth of the bytes, in three times the time. */
-#define COMPRESSION_LEVEL 3
+/* Level 3 saves less than a hundredth of the bytes and takes a third longer. Level 1 costs a thirtieth more bytes. */
+#define COMPRESSION_LEVEL 2
 
 _Static_assert(HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE + BLOCK_SIZE_FULL +
                        (size_t)2 * STORE_RECORD_SIZE_MAX + STORE_KEYS_SIZE_MAX <=

@@ -15,15 +15,23 @@
 /* Bytes that the arena spends on a value beyond its own, on average. */
 #define VALUE_OVERHEAD 8U
 
+/* A slot's other bits are those of the hash, so that a search rarely reads another value's entry. */
+#define INDEX_MASK ((UINT32_C(1) << 22U) - 1)
+_Static_assert(VALUE_TABLE_SIZE_MAX / sizeof(struct value_entry) < INDEX_MASK, "an index fits");
+
+static uint32_t slot_of(uint32_t hash, size_t index)
+{
+    return (hash & ~INDEX_MASK) | (uint32_t)(index + 1);
+}
+
 static uint32_t *find_slot(const struct value_table *table, struct slice value, uint32_t hash)
 {
     size_t at = hash & (table->slot_count - 1);
-    while (table->slots[at] != 0) {
-        const struct value_entry *entry = &table->entries[table->slots[at] - 1];
-        if (entry->hash == hash && slice_equal(entry->value, value)) {
+    for (uint32_t slot; (slot = table->slots[at]) != 0; at = (at + 1) & (table->slot_count - 1)) {
+        if ((slot ^ hash) <= INDEX_MASK &&
+            slice_equal(table->entries[(slot & INDEX_MASK) - 1].value, value)) {
             break;
         }
-        at = (at + 1) & (table->slot_count - 1);
     }
     return &table->slots[at];
 }
@@ -54,7 +62,7 @@ static bool grow(struct value_table *table)
     table->slots = slots;
     table->slot_count = slot_count;
     for (size_t i = 0; i < table->count; i++) {
-        *find_slot(table, entries[i].value, entries[i].hash) = (uint32_t)i + 1;
+        *find_slot(table, entries[i].value, entries[i].hash) = slot_of(entries[i].hash, i);
     }
     return true;
 }
@@ -71,8 +79,8 @@ static bool add_entry(struct value_table *table, struct value_entry entry)
         return false;
     }
     table->values_size = values_size;
+    *find_slot(table, entry.value, entry.hash) = slot_of(entry.hash, table->count);
     table->entries[table->count++] = entry;
-    *find_slot(table, entry.value, entry.hash) = (uint32_t)table->count;
     return true;
 }
 
@@ -80,7 +88,8 @@ size_t value_table_add(struct value_table *table, struct slice value, uint64_t c
 {
     const struct value_entry entry = {
         .value = value, .hash = (uint32_t)mix_hash(table->seed, value), .count = count};
-    const uint32_t slot = table->slot_count == 0 ? 0 : *find_slot(table, value, entry.hash);
+    const uint32_t slot =
+        table->slot_count == 0 ? 0 : *find_slot(table, value, entry.hash) & INDEX_MASK;
     if (slot != 0) {
         table->entries[slot - 1].count += count;
     } else if (!table->is_full) {

@@ -251,6 +251,56 @@ static void test_silence_flushes(void **state)
     harness_destroy(harness);
 }
 
+/* MID 5 is tried once a minute. All attempts but the last are delayed. */
+static void read_attempts(struct harness *harness, unsigned recipients, unsigned delays)
+{
+    struct buffer text = {0};
+    buffer_print(&text, HEADER AT "Start MID 5 ICID 0\n");
+    for (unsigned i = 0; i < recipients; i++) {
+        buffer_print(&text, AT "MID 5 ICID 0 RID %u To: <u%u@far.test>\n", i, i);
+    }
+    for (unsigned i = 1; i <= delays + 1; i++) {
+        char at[64];
+        (void)snprintf(at, sizeof at, "Mon Mar  2 10:%02u:01 2020 Info: ", i);
+        buffer_print(&text, "%sDelivery start DCID %u MID 5 to RID [0]\n", at, i);
+        if (i <= delays) {
+            buffer_print(&text, "%sDelayed: DCID %u MID 5 to RID 0 - 451 Greylisted\n", at, i);
+            buffer_print(&text, "%sMID 5 to RID [0] pending till later\n", at);
+        } else {
+            buffer_print(&text, "%sMessage done DCID %u MID 5 to RID [0]\n", at, i);
+            buffer_print(&text, "%sMessage finished MID 5 done\n", at);
+        }
+    }
+    harness_read(harness, &defaults, buffer_slice(&text), text.size);
+    buffer_release(&text);
+}
+
+/* The history is read from the revisions, so each delay needs one, up to a limit. */
+static void test_each_delay_is_told(void **state)
+{
+    (void)state;
+    static const struct {
+        unsigned recipients;
+        unsigned delays;
+        unsigned told;
+    } rows[] = {{1, 0, 0}, {1, 1, 1}, {2, 4, 4}, {1, 40, 32}, {150, 40, 2}};
+    for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
+        struct harness *harness = harness_create();
+        read_attempts(harness, rows[row].recipients, rows[row].delays);
+        CHECK_U64(harness->count, rows[row].told + 1);
+        for (size_t i = 0; i < rows[row].told; i++) {
+            const struct message_record *record = &harness->records[i].record;
+            CHECK_U64(record->revision, AT_MS + 60000 * (i + 1));
+            CHECK_U64(record->outcomes.items[0].at_ms, record->revision);
+            CHECK_SLICE(record->outcomes.items[0].response, slice_of("451 Greylisted"));
+        }
+        const struct message_record *last = &harness->records[rows[row].told].record;
+        CHECK(last->complete);
+        CHECK_SLICE(last->outcomes.items[0].disposition, slice_of("delivered"));
+        harness_destroy(harness);
+    }
+}
+
 static void test_too_many_open(void **state)
 {
     (void)state;
@@ -587,6 +637,7 @@ int main(void)
         cmocka_unit_test(test_relations),
         cmocka_unit_test(test_straggler_gets_another_revision),
         cmocka_unit_test(test_silence_flushes),
+        cmocka_unit_test(test_each_delay_is_told),
         cmocka_unit_test(test_too_many_open),
         cmocka_unit_test(test_serial),
         cmocka_unit_test(test_limits),

@@ -73,7 +73,9 @@ static void test_body_and_keys(void **state)
     CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, last->body, &arena, &stored));
     CHECK_U64(stored.mid, 4712);
     CHECK(is_found_by(last, RECORD_KEY_RECIPIENT, "eve@corp.test"));
-    CHECK(is_found_by(last, RECORD_KEY_DISPOSITION, "rejected"));
+    struct record_put bodiless = *last; /* A value that many records share is spelled out. */
+    bodiless.body = (struct slice){0};
+    CHECK(is_found_by(&bodiless, RECORD_KEY_DISPOSITION, "rejected"));
     CHECK(is_found_by(last, RECORD_KEY_WORD, "lee"));
     arena_release(&arena);
     buffer_release(&bodies);
