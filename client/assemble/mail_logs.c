@@ -466,17 +466,21 @@ static bool is_scan_result(const struct mail_event *event)
            (event->third.size > 0 || (event->text.size > 0 && event->more.size > 0));
 }
 
+static struct status open_for(struct mail_logs *logs, const struct mail_event *event,
+                              struct message **out)
+{
+    struct status status = begin_anew(logs, event);
+    status = failed(status) ? status : mail_memory_tell_delay(&logs->memory, event);
+    return failed(status) ? status : mail_memory_touch(&logs->memory, event->mid, out);
+}
+
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
 {
     struct message *message = NULL;
     if (says_nothing(logs, event) || !inner_files_admit(&logs->inner_files, event)) {
         return OK;
     }
-    struct status status = begin_anew(logs, event);
-    status = failed(status) ? status : mail_memory_tell_delay(&logs->memory, event);
-    if (!failed(status)) {
-        status = mail_memory_touch(&logs->memory, event->mid, &message);
-    }
+    struct status status = open_for(logs, event, &message);
     if (failed(status)) {
         return status;
     }
