@@ -7,6 +7,9 @@
 
 #include <assert.h>
 
+#include "base/text.h"
+#include "protocol/record_outcome.h"
+
 /* Not exact: above what the tables need. */
 #define VALUES_PER_RECORD 100
 #define VALUES_PER_ELEMENT 14
@@ -26,6 +29,36 @@ void feed_batch_clear(struct feed_batch *batch)
 {
     feed_batch_release(batch);
     feed_batch_init(batch, batch->count_max);
+}
+
+/* Spam that very many people have released. A delay would need its own revision for the history. */
+static bool is_further_release(const struct message_record *record)
+{
+    bool is =
+        record->relations.count == MESSAGE_RELATIONS_MAX &&
+        slice_is(record->relations.items[MESSAGE_RELATIONS_MAX - 1].reason, MESSAGE_SPAM_RELEASE);
+    for (size_t i = 0; is && i < record->outcomes.count; i++) {
+        is = !message_disposition_is(record->outcomes.items[i].disposition, MESSAGE_PENDING);
+    }
+    return is;
+}
+
+/* Each release repeats all recipients and all releases before it, so a batch needs only the last. That takes the place
+ * of the earlier one, because the leader must see it before the copies. Any other record goes to the end. */
+static size_t place_of(const struct feed_batch *batch, const struct message_record *record)
+{
+    for (size_t i = is_further_release(record) ? batch->count : 0; i-- > 0;) {
+        const struct message_record *earlier = &batch->records[i];
+        if (earlier->mid == record->mid && slice_equal(earlier->serial, record->serial)) {
+            /* A reader that has forgotten the message in between begins with another copy. */
+            const bool is_included =
+                is_further_release(earlier) && earlier->start_ms == record->start_ms &&
+                earlier->revision < record->revision &&
+                earlier->relations.items[0].mid == record->relations.items[0].mid;
+            return is_included ? i : batch->count;
+        }
+    }
+    return batch->count;
 }
 
 struct status feed_batch_add(struct feed_batch *batch, const struct message_record *record,
@@ -54,7 +87,9 @@ struct status feed_batch_add(struct feed_batch *batch, const struct message_reco
                              batch->values + values > FEED_BATCH_VALUES_MAX)) {
         return fail(STATUS_FULL, "batch of %zu bytes is full", batch->size);
     }
-    batch->count++;
+    const size_t place = place_of(batch, record);
+    batch->records[place] = batch->records[batch->count];
+    batch->count += place == batch->count;
     batch->size += size;
     batch->values += values;
     batch->position = position < batch->position ? position : batch->position;

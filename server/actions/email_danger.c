@@ -218,7 +218,7 @@ struct status email_danger_read(struct store *store, struct archive_reach *reach
         }
     }
     if (!failed(status)) {
-        status = message_copies_follow(store, reach, first, &family);
+        status = message_copies_follow(store, reach, first, UINT64_MAX, &family);
     }
     for (size_t i = 1; !failed(status) && i < family.count; i++) {
         status = judge_message(&reading, &family.members[i]->whole);

@@ -651,24 +651,27 @@ static struct status read_held(struct store *store, struct change *change, uint6
     const struct message_record original = {.mid = *mid};
     *mid = 0;
     char id[RECORD_ID_SIZE];
-    const struct story_query query = {.kind = view->kind,
-                                      .serial = view->serial,
-                                      .id = slice_of(message_record_id(&original, id)),
-                                      .below = UINT64_MAX};
-    struct codec_list revisions = {0};
-    struct status status =
-        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
-    const struct record_view *all = revisions.items;
-    for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
+    struct story_query query = {.kind = view->kind,
+                                .serial = view->serial,
+                                .id = slice_of(message_record_id(&original, id))};
+    struct status status = OK;
+    /* The first revision is usually the held one, and hundreds of releases may follow it. */
+    for (size_t i = 0; !failed(status) && change->before == NULL && i < STORY_REVISIONS_MAX; i++) {
+        struct codec_list next = {0};
+        status = store_story(store, change->scratch, &query, 1, &next);
+        if (failed(status) || next.count == 0) {
+            break;
+        }
+        const struct record_view *one = next.items;
         struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
-        status =
-            codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
+        query.from_revision = one->revision + 1;
+        status = codec_decode(&message_record_codec, CODEC_SHORT, one->body, change->scratch, held);
         *mid = failed(status) || *mid != 0 ? *mid : message_original(held);
-        if (!failed(status) && all[i].sequence < view->sequence &&
+        if (!failed(status) && one->sequence < view->sequence &&
             message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
             slice_equal(held->sender, change->after->sender)) {
             change->before = counted(held);
-            change->before_sequence = all[i].sequence;
+            change->before_sequence = one->sequence;
         }
     }
     return status;
@@ -737,19 +740,29 @@ static struct status read_route(struct store *store, struct codec_list revisions
     return status;
 }
 
+/* A record with a roster is larger. So many revisions before it tell whether the last of them includes the others. */
+#define LARGE_BODY_SIZE 2048U
+#define PROBED_COUNT 3U
+
 /* A change of a large mailing shows in the record and the revision before it. */
 static struct status read_revisions(struct store *store, const struct story_query *query,
                                     const struct change *change, struct codec_list *out)
 {
-    const struct status status =
-        store_story(store, change->scratch, query, STORY_REVISIONS_MAX, out);
-    for (size_t i = 1; !failed(status) && i < out->count; i++) {
-        const struct record_view *view = (const struct record_view *)out->items + i;
-        if (view->sequence == change->view->sequence && view[-1].sequence < view->sequence) {
-            return message_revisions_skip(store, change->scratch, i - 1, out);
-        }
+    struct story_query rest = *query;
+    struct codec_list before = {0};
+    struct status status = OK;
+    if (change->view->body.size >= LARGE_BODY_SIZE) {
+        rest.below = change->view->revision;
+        status = store_story(store, change->scratch, &rest, PROBED_COUNT, &before);
+        rest.below = query->below;
     }
-    return status;
+    if (!failed(status) && before.count == PROBED_COUNT) {
+        const uint64_t last = ((const struct record_view *)before.items)[PROBED_COUNT - 1].sequence;
+        status = message_revisions_skip(store, change->scratch, PROBED_COUNT - 1, &before);
+        rest.after_sequence = before.count == 1 && last < change->view->sequence ? last - 1 : 0;
+    }
+    return failed(status) ? status
+                          : store_story(store, change->scratch, &rest, STORY_REVISIONS_MAX, out);
 }
 
 /* An appliance may have used the MID for several messages. */

@@ -5,6 +5,7 @@
  */
 #include "domain_look.h"
 
+#include <search.h>
 #include <stdlib.h>
 
 #include "base/alloc.h"
@@ -22,6 +23,9 @@
 #define PLAIN_HOST_COUNT (1U << 16U)
 #define HOSTS_MAX MESSAGE_OUTCOMES_MAX
 #define REVIEW_MS 250U
+
+/* Domains that are remembered, with about 100 bytes each. Beyond that, each review reads the mail. */
+#define SEEN_MAX 200000U
 
 /* The own domains are learnt at each look until so much mail has told of them, and then after this pause. */
 #define OWN_SAMPLE_MIN 500U
@@ -44,8 +48,16 @@ bool domain_look_has_space(const struct domain_look *look)
            STORE_DOMAIN_NOTES_MAX;
 }
 
+static void keep_node(void *node)
+{
+    (void)node;
+}
+
 void domain_look_release(struct domain_look *look)
 {
+    tdestroy(look->seen_tree, keep_node);
+    buffer_release(&look->seen);
+    domain_index_release(&look->changed);
     domain_index_release(&look->index);
     arena_release(&look->own_arena);
     free(look->plain_hosts);
@@ -56,10 +68,12 @@ struct status domain_look_begin(struct domain_look *look, struct store *store, u
                                 const struct alert_counters *counters, struct arena *arena)
 {
     struct slice set = {0};
+    const bool is_first = look->term != term && counters->mark == 0 && counters->reviews == 0;
     if (look->term != term || look->reviews != counters->reviews || domain_look_has_news(look) ||
         failed(look->status)) {
         domain_look_release(look);
     }
+    look->seen_from_ms = is_first ? 1 : look->seen_from_ms;
     look->store = store;
     look->arena = arena;
     look->counters = *counters;
@@ -94,6 +108,14 @@ static void read_partners(struct domain_look *look)
     look->is_read = true;
 }
 
+static struct slice add_own(struct domain_look *look, struct slice domain)
+{
+    if (look->seen.size > 0 && domain_index_find(&look->index, domain) == NULL) {
+        (void)domain_index_add(&look->changed, domain);
+    }
+    return domain_index_add(&look->index, domain)->domain;
+}
+
 static void learn_own(struct domain_look *look)
 {
     struct rpc_own_domains own = {0};
@@ -104,10 +126,10 @@ static void learn_own(struct domain_look *look)
     for (size_t i = 0; i < own.domains.count; i++) {
         const struct slice name = own.domains.items[i].domain;
         const struct slice site = public_suffix_site(name);
-        look->own.items[look->own.count++] = domain_index_add(&look->index, site)->domain;
+        look->own.items[look->own.count++] = add_own(look, site);
         /* A fraudster can register us-alder.com for us.alder.com. */
         if (slice_equal(slice_after_first(name, '.'), site)) {
-            look->own.items[look->own.count++] = domain_index_add(&look->index, name)->domain;
+            look->own.items[look->own.count++] = add_own(look, name);
         }
     }
     look->salt++;
@@ -231,6 +253,29 @@ static void note_match(struct domain_look *look, struct resemblance match, uint6
     }
 }
 
+static size_t count_seen(const struct domain_look *look)
+{
+    return look->seen.size / sizeof(struct slice *);
+}
+
+static int compare_seen(const void *left, const void *right)
+{
+    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+}
+
+static void remember(struct domain_look *look, struct slice domain)
+{
+    if (count_seen(look) == SEEN_MAX || tfind(&domain, &look->seen_tree, compare_seen) != NULL) {
+        return;
+    }
+    struct slice *kept = arena_alloc(&look->index.arena, 1, sizeof *kept);
+    *kept = arena_copy(&look->index.arena, domain);
+    buffer_append(&look->seen, &kept, sizeof(struct slice *));
+    if (tsearch(kept, &look->seen_tree, compare_seen) == NULL) {
+        look->status = fail(STATUS_NO_MEMORY, "remember a domain");
+    }
+}
+
 /* Returns whether the domain resembles any other. */
 static bool compare_domain(struct domain_look *look, struct slice domain, struct slice ending,
                            uint64_t at_ms, struct arena *scratch)
@@ -243,6 +288,7 @@ static bool compare_domain(struct domain_look *look, struct slice domain, struct
     if (!lookalike_name_read(domain, ending, &comparison.name)) {
         return false;
     }
+    remember(look, domain);
     domain_index_search(&look->index, &comparison.name, &comparison, compare_entry);
     if (comparison.best.imitated.size == 0 || lookalike_name_is_exempt(&comparison.name)) {
         return false;
@@ -269,8 +315,11 @@ static void note_partner(struct domain_look *look, struct slice site, uint64_t a
     notes->count += at == notes->count;
     notes->items[at] = *entry;
     const uint64_t protected_ms = at_ms + PARTNER_AGE_MS;
-    if (protected_ms <= look->newest_ms &&
-        (look->notes.review_ms == 0 || protected_ms < look->notes.review_ms)) {
+    if (protected_ms > look->newest_ms) {
+        return;
+    }
+    (void)domain_index_add(&look->changed, site);
+    if (look->notes.review_ms == 0 || protected_ms < look->notes.review_ms) {
         look->notes.review_ms = protected_ms;
         look->reviews = look->counters.reviews + 1;
     }
@@ -393,13 +442,58 @@ static struct status review_message(void *context, const struct message_story *s
     return review->look->status;
 }
 
+struct suspect {
+    struct slice domain;
+    struct lookalike_name name;
+    bool resembles;
+};
+
+static void compare_changed(void *context, const struct partner_view *entry)
+{
+    struct suspect *suspect = context;
+    struct lookalike_name real;
+    suspect->resembles |= !slice_equal(entry->domain, suspect->domain) &&
+                          domain_index_read_name(entry->domain, &real) &&
+                          lookalike_compare(&suspect->name, &real).how != NULL;
+}
+
+/* False if the review that is asked for can find nothing. */
+static bool needs_mail(const struct domain_look *look)
+{
+    const struct slice *const *seen = (const void *)look->seen.data;
+    bool needs = look->seen_from_ms == 0 || look->seen_from_ms > look->counters.review_ms ||
+                 count_seen(look) == SEEN_MAX;
+    for (size_t i = 0; !needs && i < count_seen(look); i++) {
+        struct suspect suspect = {.domain = *seen[i]};
+        if (domain_index_read_name(suspect.domain, &suspect.name)) {
+            domain_index_search(&look->changed, &suspect.name, &suspect, compare_changed);
+        }
+        needs = suspect.resembles && !lookalike_name_is_exempt(&suspect.name);
+    }
+    return needs;
+}
+
+/* False if no mail is to be read now. A look that asks for a further review leaves both to the next look. */
+static bool begin_review(struct domain_look *look)
+{
+    if (look->notes.review_ms != 0) {
+        return false;
+    }
+    const bool reads = needs_mail(look);
+    domain_index_release(&look->changed);
+    if (reads) {
+        look->review = look->counters;
+    } else {
+        look->notes.reviewed = look->counters.reviews;
+    }
+    return reads;
+}
+
 void domain_look_review(struct domain_look *look)
 {
-    if (failed(look->status) || look->counters.review_ms == 0) {
+    if (failed(look->status) || look->counters.review_ms == 0 ||
+        (look->review.reviews == 0 && !begin_review(look))) {
         return;
-    }
-    if (look->review.reviews == 0) {
-        look->review = look->counters;
     }
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
                                       .value = slice_of("class:" RECORD_CLASS_MAIL),
@@ -421,6 +515,9 @@ void domain_look_review(struct domain_look *look)
     if (is_complete && !review.finder.is_full) {
         look->notes.reviewed = look->review.reviews;
         look->review.reviews = 0;
+        if (look->seen_from_ms == 0 || look->review.review_ms < look->seen_from_ms) {
+            look->seen_from_ms = look->review.review_ms;
+        }
         look->position = (struct record_position){0};
     }
 }

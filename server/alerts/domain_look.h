@@ -16,6 +16,9 @@
  *   3. The review walks through the mail since alder.com's protection began, and notes aider.com.
  *   4. January is imported, and has mail from aider.com. That is before the protection, so the flag is taken back.
  *
+ * A first import finds new partners all the time. So the look remembers the domains that it has compared, and a review
+ * reads mail only if one of them resembles a changed partner, or if an earlier leader has looked at that mail.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_DOMAIN_LOOK_H
@@ -57,6 +60,14 @@ struct domain_look {
     /* The counters as they were when the review began, and its position. */
     struct alert_counters review;
     struct record_position position;
+
+    /* `seen` has the domains of all mail from this time on that was looked at. 0: of no time. */
+    uint64_t seen_from_ms;
+    /* A tsearch() tree, and a list of the same struct slice pointers. They lie in the arena of `index`. */
+    void *seen_tree;
+    struct buffer seen;
+    /* What has become protected, or protected earlier, since the last review began. */
+    struct domain_index changed;
 };
 
 /* On the loop, before each look. The notes lie in `arena`. If those of the last look were not applied, all that is

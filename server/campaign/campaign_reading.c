@@ -404,8 +404,8 @@ static struct status visit_message(void *context, const struct message_story *st
     }
     walk->is_indirect = campaign_match_is_indirect(&walk->plan->terms, &story->whole);
     struct message_family family;
-    const struct status status =
-        message_copies_follow(walk->finder.store, walk->finder.reach, story, &family);
+    const struct status status = message_copies_follow(walk->finder.store, walk->finder.reach,
+                                                       story, walk->finder.end_at_ms, &family);
     bool is_taken[MESSAGE_FAMILY_MAX] = {0};
     walk->is_complete &= !family.is_cut;
     for (size_t i = 0; i < family.count && !failed(status); i++) {

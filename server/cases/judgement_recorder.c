@@ -120,7 +120,8 @@ static struct status take_message(void *context, const struct message_story *sto
     if (story->whole.mid == 0) {
         return OK;
     }
-    const struct status status = message_copies_follow(step->finder.store, NULL, story, &family);
+    const struct status status =
+        message_copies_follow(step->finder.store, NULL, story, UINT64_MAX, &family);
     const size_t part_count = step->recorder->parts.count;
     step->finder.is_full = part_count > 0 && part_count + family.count > STEP_PARTS_MAX;
     for (size_t i = 0; !failed(status) && !step->finder.is_full && i < family.count; i++) {

@@ -265,6 +265,7 @@ static struct status reply(struct call *call, const void *result)
         } else if (slice_is(notes[i].code, CODE_FROM_DOMAIN_ONLY)) {
             note_list_add(&view.notes, &call->arena, CODED_SENDER_DOMAIN_ONLY());
         }
+        view.incomplete |= slice_is(notes[i].code, CODE_DELIVERIES_MISSING);
     }
     return call_reply(call, &view);
 }

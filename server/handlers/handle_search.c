@@ -4,10 +4,12 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/number.h"
+#include "catalogue/notes.h"
 #include "catalogue/search_text.h"
 #include "handlers.h"
 #include "notes/search_gaps.h"
 #include "notes/search_notes.h"
+#include "protocol/note_list.h"
 #include "search/mail_rows.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
@@ -165,6 +167,10 @@ static struct status add_notes(struct search *search)
     if (is_first && search->paging.ends_at_match) {
         answer.connections_from_ms = page->view.records.count > 0 ? rows[0].record.start_ms : 1;
     }
+    if (search->mails.is_cut) {
+        note_list_add_incomplete(&page->view.freshness.notes, page->job.arena,
+                                 CODED_DELIVERIES_MISSING());
+    }
     return search_notes_add(&answer);
 }
 
@@ -175,7 +181,10 @@ static struct status find_messages(struct record_page *page)
     struct status status = OK;
     search->finder = search->start;
     if (search->paging.ends_at_match && page->limit <= RPC_DELIVERIES_MAX) {
-        search->mails = (struct mail_rows){.page = page, .plan = &search->plan, .start = *position};
+        search->mails = (struct mail_rows){.page = page,
+                                           .plan = &search->plan,
+                                           .start = *position,
+                                           .end_at_ms = search->start.end_at_ms};
     }
     if (!search->finder.each_revision && position->sequence != 0 && position->time_ms == 0) {
         status = complete_position(page, position);

@@ -15,6 +15,7 @@
 #include "file_conviction.h"
 #include "message_inherit.h"
 #include "message_merge.h"
+#include "message_successors.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
@@ -26,7 +27,7 @@
 
 #define PAGE_COUNT 32U
 
-/* Bytes that are read for one message and its copies; further copies are left out. */
+/* Bytes that are read for one message and its copies; further copies wait for the next step. */
 #define FAMILY_SIZE_MAX ((size_t)4 << 20U)
 
 #define THREAT_SIZE_MAX 80U
@@ -466,16 +467,25 @@ static struct status check_copy(struct file_sweep *sweep, struct file_step *step
     return status;
 }
 
+/* It begins at the relation `first`, and sets `paused_relation` if the step has no room for the rest. */
 static struct status check_family(struct file_sweep *sweep, struct file_step *step,
-                                  const struct message_story *story)
+                                  const struct message_story *story, size_t first)
 {
-    const struct message_relation *relations = story->whole.relations.items;
-    size_t read_size_max = step->read_size + FAMILY_SIZE_MAX;
-    note_delivery(sweep, story);
-    struct status status = check_message(sweep, step, story);
-    for (size_t i = 0; !failed(status) && i < story->whole.relations.count; i++) {
-        if (message_relation_is_to_copy(&relations[i]) && step->read_size < read_size_max) {
-            status = check_copy(sweep, step, &story->whole, relations[i].mid);
+    struct successor_search search = {step->store, store_find_applied, .wants_only_copies = true};
+    union list_of_message_relation all;
+    const size_t read_size_max = step->read_size + FAMILY_SIZE_MAX;
+    struct status status = message_successors_find(&search, &story->whole, &step->arena, &all);
+    if (!failed(status) && first == 0) {
+        note_delivery(sweep, story);
+        status = check_message(sweep, step, story);
+    }
+    for (size_t i = first; !failed(status) && i < all.count; i++) {
+        if (i > first && (step->read_size >= read_size_max || step->part_count == FILE_PARTS_MAX)) {
+            sweep->paused_relation = i;
+            break;
+        }
+        if (message_relation_is_to_copy(&all.items[i])) {
+            status = check_copy(sweep, step, &story->whole, all.items[i].mid);
         }
     }
     return status;
@@ -490,11 +500,16 @@ static struct status check_record(struct file_sweep *sweep, struct file_step *st
     struct codec_list list;
     struct status status = read_stories(step, &query, &list);
     const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+    size_t first = sweep->paused_sequence == view->sequence ? sweep->paused_relation : 0;
+    sweep->paused_relation = 0;
+    for (size_t i = first != 0 ? sweep->paused_story : 0;
+         !failed(status) && sweep->paused_relation == 0 && i < list.count; i++, first = 0) {
         const bool is_due =
             sweep->after_sequence != 0 ? stories[i].place != 0 : stories[i].place == view->sequence;
         if (is_due && stories[i].whole.mid != 0 && has_room(step)) {
-            status = check_family(sweep, step, &stories[i]);
+            sweep->paused_sequence = view->sequence;
+            sweep->paused_story = i;
+            status = check_family(sweep, step, &stories[i], first);
         }
     }
     return status;
@@ -521,6 +536,10 @@ struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *st
         sweep->newest_sequence = number_max(sweep->newest_sequence, views[i].sequence);
         sweep->record_count++;
         status = check_record(sweep, step, &query, &views[i]);
+        if (sweep->paused_relation != 0) {
+            sweep->before_sequence = views[i].sequence + 1;
+            return status;
+        }
     }
     sweep->before_sequence = query.before_sequence;
     sweep->has_ended = query.before_sequence == 0;

@@ -49,6 +49,10 @@ struct file_sweep {
 
     /* Where the search goes on; 0 at the beginning. */
     uint64_t before_sequence;
+    /* Of a family that one step had no room for: its record, the index of its story, and of its next relation. */
+    uint64_t paused_sequence;
+    size_t paused_story;
+    size_t paused_relation;
     bool has_ended;
     bool has_changed;
     /* Of the records that it has read. */

@@ -16,6 +16,7 @@
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "message_successors.h"
 #include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
 #include "store/find_applied.h"
@@ -45,6 +46,8 @@ enum lead_kind {
     LEAD_FIRST,
     /* The message has a copy that may lack its email. */
     LEAD_EMAIL,
+    /* The same for all copies of a message that has more than its record lists. */
+    LEAD_COPIES,
     /* Another message with its Message-ID may have come before or after it, although no log says so. */
     LEAD_SAME_ID,
     /* Another message with its Message-ID may be a copy of the same email, although no log says so. */
@@ -183,7 +186,9 @@ void hand_over_note(struct hand_over *work, struct recent_mail *recent,
             !(is_stored && precedes_its_copies(batch, i))) {
             const struct lead lead = {.serial = arena_copy(&work->lead_arena, merged->serial),
                                       .mid = merged->mid};
-            add_lead(work, lead, has_chain ? LEAD_RELATIONS : LEAD_EMAIL);
+            const enum lead_kind listed = has_chain ? LEAD_RELATIONS : LEAD_EMAIL;
+            add_lead(work, lead,
+                     merged->relations.count == MESSAGE_RELATIONS_MAX ? LEAD_COPIES : listed);
         }
     }
 }
@@ -318,7 +323,13 @@ static struct status follow_relations(struct step *step, const struct lead *lead
     union story_list own;
     struct status status = read_messages(step, lead->serial, lead->mid, &own);
     for (size_t i = 0; !failed(status) && i < own.count; i++) {
-        const union list_of_message_relation relations = own.items[i].whole.relations;
+        union list_of_message_relation relations = own.items[i].whole.relations;
+        if (lead->kind == LEAD_COPIES) {
+            struct successor_search search = {step->reader.store, store_find_applied,
+                                              .wants_only_copies = true};
+            status = message_successors_find(&search, &own.items[i].whole, step->reader.arena,
+                                             &relations);
+        }
         for (size_t k = 0; !failed(status) && k < relations.count; k++) {
             status = follow_relation(step, &own.items[i], &relations.items[k]);
         }
@@ -516,6 +527,7 @@ static struct status follow_lead(struct step *step, const struct lead *lead)
     case LEAD_SIBLING:
         return follow_key(step, lead, (struct index_key){RECORD_KEY_SERIAL, lead->serial});
     case LEAD_EMAIL:
+    case LEAD_COPIES:
     case LEAD_RELATIONS: return follow_relations(step, lead);
     case LEAD_ORIGINAL:
         return awaited_filter_is_empty(step->awaited) ? OK : follow_relations(step, lead);

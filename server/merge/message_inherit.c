@@ -146,6 +146,15 @@ static void inherit_recipients(struct message_record expanded, struct arena *are
 void message_inherit_rejections(struct message_record original, bool is_last_copy,
                                 struct arena *arena, struct message_record *copy)
 {
+    /* A roster has no rejected recipients. */
+    bool has_rejected = false;
+    for (size_t i = 0; !has_rejected && i < original.outcomes.count; i++) {
+        has_rejected =
+            message_disposition_is(original.outcomes.items[i].disposition, MESSAGE_REJECTED);
+    }
+    if (!has_rejected) {
+        return;
+    }
     roster_expand(&original, arena);
     struct message_outcome *rejected =
         arena_alloc(arena, original.outcomes.count, sizeof *rejected);
@@ -161,9 +170,12 @@ void message_inherit_rejections(struct message_record original, bool is_last_cop
             remaining++;
         }
     }
+    /* A full list of relations does not show that the copy's recipients have left already. */
+    const bool is_earlier =
+        original.relations.count < MESSAGE_RELATIONS_MAX || original.last_ms < own.start_ms;
     const bool takes_all =
         remaining > 0 && (find_related(copy, replaces_original) == original.mid ||
-                          own.recipient_count >= remaining + own.aliases.count);
+                          (is_earlier && own.recipient_count >= remaining + own.aliases.count));
     /* Alone, they would say that the copy was rejected. */
     if (note.outcomes.count == 0 || own.outcomes.count == 0 || !(is_last_copy || takes_all)) {
         return;

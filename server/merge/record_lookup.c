@@ -13,6 +13,7 @@
 #include "message_merge.h"
 #include "message_story.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_verdict.h"
 #include "zone_shift.h"
 
 /* Bytes that one batch reads from the store or copies; it runs on the loop. */
@@ -528,6 +529,17 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
     return OK;
 }
 
+/* Then a further release need not walk down to the revision before the first. */
+static bool has_passed_all_on(const struct message_record *message)
+{
+    bool has = message->started && message->verdicts.count < MESSAGE_VERDICTS_MAX;
+    for (size_t i = 0; has && i < message->verdicts.count; i++) {
+        const char *finding = record_verdict_class(message->verdicts.items[i]);
+        has = finding == NULL || record_has_passed_on(message, slice_of(finding));
+    }
+    return has;
+}
+
 static struct status merge_relatives(struct record_lookup *lookup, size_t index)
 {
     const struct message_record *record = &lookup->batch->records[index];
@@ -536,7 +548,10 @@ static struct status merge_relatives(struct record_lookup *lookup, size_t index)
         return OK;
     }
     if (record_has_passed_on(record, slice_of(MESSAGE_PASSED_ON_EARLIER))) {
-        return merge_original(lookup, index, record->mid, message_first_copy(record));
+        const struct lookup_result *found = &lookup->batch->found[index];
+        return !record->started && has_passed_all_on(found->merged)
+                   ? OK
+                   : merge_original(lookup, index, record->mid, message_first_copy(record));
     }
     uint64_t copy_mid = record->mid;
     uint64_t mid = message_original(record);

@@ -584,7 +584,8 @@ static struct status visit_found(void *context, const struct message_story *stor
     }
     struct message_family family;
     const struct status status =
-        message_copies_follow(gathering->finder.store, gathering->finder.reach, story, &family);
+        message_copies_follow(gathering->finder.store, gathering->finder.reach, story,
+                              gathering->finder.end_at_ms, &family);
     gathering->is_complete &= !family.is_cut;
     if (gathering->campaign != NULL && !is_hidden) {
         add_member(gathering, &story->whole);

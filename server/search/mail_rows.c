@@ -102,7 +102,9 @@ struct status mail_rows_add(struct mail_rows *rows, const struct message_story *
         return OK;
     }
     struct message_family family;
-    struct status status = message_copies_follow(page->job.store, &page->job.reach, story, &family);
+    struct status status =
+        message_copies_follow(page->job.store, &page->job.reach, story, rows->end_at_ms, &family);
+    rows->is_cut |= family.is_cut;
     bool is_asked[MESSAGE_FAMILY_MAX] = {0};
     /* A search for two recipients at once matches no single delivery. */
     bool takes_all = true;

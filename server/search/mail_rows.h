@@ -20,6 +20,10 @@ struct mail_rows {
     const struct search_plan *plan;
     /* Where the page before has ended; zero for the first. */
     struct record_position start;
+    /* Monotonic. */
+    uint64_t end_at_ms;
+    /* Set if not all copies of a message were followed. */
+    bool is_cut;
 
     /* Private: the number of MIDs that each row was made from. */
     size_t lengths[RPC_DELIVERIES_MAX];

@@ -114,8 +114,15 @@ static void add_member(struct message_family *family, size_t origin,
     }
 }
 
+static bool is_in_time(struct message_family *family, uint64_t end_at_ms)
+{
+    const bool is = family->count <= MESSAGE_RELATIONS_MAX || clock_monotonic_ms() < end_at_ms;
+    family->is_cut |= !is;
+    return is;
+}
+
 static struct status add_successors(struct store *store, struct archive_reach *reach,
-                                    struct message_family *family, size_t index)
+                                    uint64_t end_at_ms, struct message_family *family, size_t index)
 {
     const struct message_story *story = family->members[index];
     struct successor_search search = {.store = store, .find = store_find};
@@ -127,14 +134,17 @@ static struct status add_successors(struct store *store, struct archive_reach *r
     /* The archive is asked only for the copies that a record lists. */
     family->is_cut |= search.is_cut || relations.count > MESSAGE_FAMILY_MAX ||
                       (relations.count >= MESSAGE_RELATIONS_MAX && is_archived(reach, story));
-    for (size_t i = 0; i < relations.count && i < MESSAGE_FAMILY_MAX && !failed(status); i++) {
+    for (size_t i = 0; i < relations.count && i < MESSAGE_FAMILY_MAX && !failed(status) &&
+                       is_in_time(family, end_at_ms);
+         i++) {
         const struct message_story *copy = NULL;
         if (message_relation_leads_on(&relations.items[i])) {
             status = find_copy(store, reach, story, &relations.items[i], &family->arena, &copy);
         }
         add_member(family, index, copy);
     }
-    for (size_t i = 0; i < deliveries.count && !failed(status); i++) {
+    for (size_t i = 0; i < deliveries.count && !failed(status) && is_in_time(family, end_at_ms);
+         i++) {
         status = find_takeover(store, &deliveries.items[i], &family->arena, &next);
         add_member(family, index, next.story);
     }
@@ -142,12 +152,14 @@ static struct status add_successors(struct store *store, struct archive_reach *r
 }
 
 struct status message_copies_follow(struct store *store, struct archive_reach *reach,
-                                    const struct message_story *story, struct message_family *out)
+                                    const struct message_story *story, uint64_t end_at_ms,
+                                    struct message_family *out)
 {
     const struct message_record *records[MESSAGE_FAMILY_MAX];
     *out = (struct message_family){.members = {story}, .count = 1};
     for (size_t i = 0; i < out->count; i++) {
-        const struct status status = add_successors(store, reach, out, i);
+        const struct status status =
+            is_in_time(out, end_at_ms) ? add_successors(store, reach, end_at_ms, out, i) : OK;
         if (failed(status)) {
             return status;
         }

@@ -29,9 +29,9 @@ struct message_family {
     struct arena arena;
 };
 
-/* `reach` may be NULL. */
+/* `reach` may be NULL. After the monotonic `end_at_ms`, a family is cut at MESSAGE_RELATIONS_MAX members. */
 MUST_USE struct status message_copies_follow(struct store *store, struct archive_reach *reach,
-                                             const struct message_story *story,
+                                             const struct message_story *story, uint64_t end_at_ms,
                                              struct message_family *out);
 
 /* The record_deliveries() of one MID as they are now, with DELIVERY_HANDED_ON. */
