@@ -89,6 +89,7 @@ struct status feed_batch_add(struct feed_batch *batch, const struct message_reco
     }
     const size_t place = place_of(batch, record);
     batch->records[place] = batch->records[batch->count];
+    batch->included += place < batch->count;
     batch->count += place == batch->count;
     batch->size += size;
     batch->values += values;

@@ -446,6 +446,7 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
         return OK;
     }
     struct status status = try_until_safe(link, batch, 0, batch->count);
+    link->duplicates += failed(status) ? 0 : batch->included;
     if (status.code != STATUS_INVALID) {
         return status;
     }
@@ -460,5 +461,6 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
             return status;
         }
     }
+    link->duplicates += batch->included;
     return OK;
 }

@@ -17,6 +17,7 @@
 #include "protocol/delivery.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/record_verdict.h"
 #include "store/find_applied.h"
 
@@ -307,6 +308,16 @@ static struct status share_malware(struct copy_scans *scans, struct revision_rea
                           &(struct family){.original = original, .revisions = {scan, 1}});
 }
 
+/* If not, each release of a spam is spared a search for all earlier ones. */
+static bool may_have_scan(const struct message_record *original, const struct revisions *revisions)
+{
+    bool may = message_count_relations(original, RELATION_KIND_SPLIT_INTO) > 0;
+    for (size_t i = 0; !may && i < revisions->count; i++) {
+        may = is_scan_of(&revisions->items[i], original);
+    }
+    return may;
+}
+
 /* Each use of the MID is examined at its highest revision, which includes the others. */
 static struct status examine_original(struct copy_scans *scans, struct revision_reader *reader,
                                       struct original named)
@@ -321,6 +332,9 @@ static struct status examine_original(struct copy_scans *scans, struct revision_
             continue;
         }
         later_start_ms = part->start_ms;
+        if (!may_have_scan(part, &revisions)) {
+            continue;
+        }
         struct successor_search search = {reader->store, store_find_applied,
                                           .wants_only_copies = true};
         struct message_record original = *part;

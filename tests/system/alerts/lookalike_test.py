@@ -68,9 +68,20 @@ def test_the_rule(node: Node) -> None:
 
 def test_the_order_of_logs_does_not_matter(node: Node) -> None:
     assert found(node, mail(1, "x@aider.com"), write(0.5, "aider.com"), mail(0, "x@alder.com")) == []
+    assert found(node, write(45, "birch.com")) == []
     assert [row["record"]["sender"] for row in found(node, write(40, "alder.com"))] == ["x@aider.com"]
     assert len(alerts(node)) == 1
     assert (found(node, mail(50, "x@aider.com")), alerts(node)) == ([], [])
+
+
+def test_a_review_covers_what_an_earlier_leader_has_seen(node: Node) -> None:
+    assert found(node, mail(1, "x@aider.com"), mail(30, "x@rnaple.com")) == []
+    node.stop()
+    node.start()
+    wait_for("the node leads again", lambda: node.call("domain.lookalikes") is not None, 30, PASSING)
+    assert senders(node, write(20, "birch.com")) == []
+    assert senders(node, write(19, "alder.com")) == ["x@aider.com"]
+    assert senders(node, write(50, "maple.com")) == ["x@aider.com", "x@rnaple.com"]
 
 
 def test_one_alert_and_a_clearing_outlast_the_leader(world: World) -> None:

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import itertools
+import json
 import os
 import time
 from typing import Any
@@ -271,17 +272,39 @@ def test_a_large_mailing_is_retried(node: Node, feed: Feed) -> None:
     wait_for("the alert", lambda: "W32.Late" in str(node.call("alert.list")))
 
 
+def held_spam(names: list[str]) -> str:
+    return came(1, "198.51.100.7", NAMED + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <{name}@corp.example>\n" for rid, name in enumerate(names) if rid > 0)
+        + "MID 1 using engine: CASE spam positive\nISQ: Tagging MID 1 for quarantine\nISQ: Quarantined MID 1")
+
+
+def releases(copies: dict[int, str]) -> str:
+    return "".join(stamped(START_S + 700 + 3 * mid, [
+        f"Start MID {mid} ICID 0 (ISQ Released Message)", f"ISQ: Reinjected MID 1 as MID {mid}",
+        f"MID {mid} ICID 0 RID 0 To: <{name}@corp.example>", *DELIVERED.format(mid=mid).splitlines(),
+        f"Message finished MID {mid} done"]) for mid, name in copies.items())
+
+
+def test_releases_share_a_revision(node: Node, feed: Feed) -> None:
+    """The 32nd to the 60th release are in one batch. The log of the spam itself comes last."""
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 70))]
+    copies = {mid: names[mid] for mid in range(2, 62)}
+    done = feed.run("--serial", "MX", "--timezone", "UTC", "-o", "json", "-", text=releases(copies))
+    summary = json.loads(done.stdout)
+    assert (summary["records"], summary["accepted"], summary["duplicates"]) == (120, 60 + 32, 28)
+    feed.mail("MX", held_spam(names))
+    for mid in (2, 33, 34, 60, 61):
+        assert states(node, copies[mid]) == [(mid, "delivered")]
+    assert states(node, "p62x") == [(1, "held")]
+    assert {row["record"]["email"]["mid"] for row in found(node, "result:delivered")} == {1}
+
+
 def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
     """Of 150 recipients, 40 each release a copy. The scanner's log names only the original."""
     names = ["ann", *(f"p{rid}x" for rid in range(1, 150))]
-    feed.mail("MX", came(1, "198.51.100.7", NAMED + "".join(
-        f"MID 1 ICID 1 RID {rid} To: <{names[rid]}@corp.example>\n" for rid in range(1, 150))
-        + "MID 1 using engine: CASE spam positive\nISQ: Tagging MID 1 for quarantine\nISQ: Quarantined MID 1"))
+    feed.mail("MX", held_spam(names))
     copies = {mid: names[3 * mid] for mid in range(2, 42)}
-    feed.read("MX", "".join(stamped(START_S + 700 + 3 * mid, [
-        f"Start MID {mid} ICID 0 (ISQ Released Message)", f"ISQ: Reinjected MID 1 as MID {mid}",
-        f"MID {mid} ICID 0 RID 0 To: <{name}@corp.example>", *DELIVERED.format(mid=mid).splitlines(),
-        f"Message finished MID {mid} done"]) for mid, name in copies.items()))
+    feed.read("MX", releases(copies))
     for mid in (2, 33, 34, 41):
         assert states(node, copies[mid]) == [(mid, "delivered")]
     assert states(node, "p1x") == [(1, "held")]

@@ -338,6 +338,28 @@ static struct message_record related(struct message_record record, const char *r
     return record;
 }
 
+/* No copy has the digest. The original lists only some of them, and one step cannot change all. */
+static void test_very_many_copies(void **state)
+{
+    enum { COUNT = FILE_PARTS_MAX + 40 };
+    struct message_relation listed[MESSAGE_RELATIONS_MAX];
+    struct message_record original = with_file(mail("A", 1, "ann@corp.test", "split"), 1);
+    (void)state;
+    for (size_t i = 0; i < MESSAGE_RELATIONS_MAX; i++) {
+        listed[i] = (struct message_relation){.relation = slice_of("rewritten_as"), .mid = 2 + i};
+    }
+    original.relations = (union list_of_message_relation){{listed, MESSAGE_RELATIONS_MAX}};
+    for (uint64_t mid = 2; mid < 2 + COUNT; mid++) {
+        submit(related(mail("A", mid, "ann@corp.test", "delivered"), "rewritten_from", 1));
+    }
+    submit(original);
+    check_count("threat", 0);
+    submit(verdict(1));
+    (void)settle();
+    check_count("threat", COUNT);
+    check_count("clean", 0);
+}
+
 /* Only the scanner's log has the digest, under the MID of the original. */
 static void test_copies(void **state)
 {
@@ -807,6 +829,7 @@ int main(void)
         TEST(test_verdict_before_mail),
         TEST(test_released_after_verdict),
         TEST(test_copies),
+        TEST(test_very_many_copies),
         TEST(test_mid_used_again),
         TEST(test_campaign),
         TEST(test_newest_alerts_first),
