@@ -172,7 +172,7 @@ static union list_of_rpc_search_key list_details(const struct message_record *re
 }
 
 static struct status encode_row(struct record_page *page, struct rpc_record *row,
-                                union delivery_list deliveries)
+                                union delivery_list deliveries, bool lacks_history)
 {
     struct arena arena = {0};
     confirm_actions(&row->record, &arena);
@@ -187,6 +187,7 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     result_words_add(row, &arena);
     row->details = list_details(&row->record, &arena);
     record_add_caption(&row->record, &arena);
+    row->record.cut |= lacks_history;
     buffer_clear(&page->scratch);
     if (!failed(status)) {
         status = codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch);
@@ -227,7 +228,10 @@ struct status record_page_put(struct record_page *page, size_t index,
     if (page->tells_history) {
         row.history = story->history;
     }
-    struct status status = encode_row(page, &row, facts.deliveries);
+    const bool lacks_history =
+        page->tells_history && (story->history.count == MESSAGE_OUTCOMES_MAX ||
+                                story->revision_count == STORY_REVISIONS_MAX);
+    struct status status = encode_row(page, &row, facts.deliveries, lacks_history);
     if (failed(status)) {
         return status;
     }

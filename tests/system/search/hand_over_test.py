@@ -272,6 +272,15 @@ def test_a_large_mailing_is_retried(node: Node, feed: Feed) -> None:
     wait_for("the alert", lambda: "W32.Late" in str(node.call("alert.list")))
 
 
+def test_a_long_history_is_marked(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", came(1, "198.51.100.7", NAMED).replace("Message finished MID 1 done\n", ""))
+    for first in (1, 31, 61, 91):
+        feed.read("OUT", "".join(stamped(START_S + 1800 * turn, f"Delayed: DCID {turn + 1} MID 1 to RID 0 - 452 Full")
+                                 for turn in range(first, first + 30)))
+        row, = node.call("records.show", {"mid": 1})["records"]
+        assert row["record"].get("cut", False) == (first == 91)
+
+
 def held_spam(names: list[str]) -> str:
     return came(1, "198.51.100.7", NAMED + "".join(
         f"MID 1 ICID 1 RID {rid} To: <{name}@corp.example>\n" for rid, name in enumerate(names) if rid > 0)
@@ -297,6 +306,14 @@ def test_releases_share_a_revision(node: Node, feed: Feed) -> None:
         assert states(node, copies[mid]) == [(mid, "delivered")]
     assert states(node, "p62x") == [(1, "held")]
     assert {row["record"]["email"]["mid"] for row in found(node, "result:delivered")} == {1}
+
+
+def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed: Feed) -> None:
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 1010))]
+    feed.mail("MX", held_spam(names))
+    for part, is_incomplete in ((range(2, 40), False), (range(40, 1005), True)):
+        feed.read("MX", releases({mid: names[mid] for mid in part}))
+        assert node.call("delivery.search", {"to": "p1x@corp.example"}).get("incomplete", False) == is_incomplete
 
 
 def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
