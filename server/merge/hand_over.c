@@ -168,6 +168,12 @@ static bool continues_held_spam(const struct record_batch *batch, size_t index)
            slice_is(message_find_last_copy(found->merged)->reason, MESSAGE_SPAM_RELEASE);
 }
 
+static enum lead_kind passing_kind(const struct message_record *original, bool has_chain)
+{
+    const enum lead_kind listed = has_chain ? LEAD_RELATIONS : LEAD_EMAIL;
+    return original->relations.count == MESSAGE_RELATIONS_MAX ? LEAD_COPIES : listed;
+}
+
 void hand_over_note(struct hand_over *work, struct recent_mail *recent,
                     const struct record_batch *batch, size_t new_count)
 {
@@ -186,9 +192,7 @@ void hand_over_note(struct hand_over *work, struct recent_mail *recent,
             !(is_stored && precedes_its_copies(batch, i))) {
             const struct lead lead = {.serial = arena_copy(&work->lead_arena, merged->serial),
                                       .mid = merged->mid};
-            const enum lead_kind listed = has_chain ? LEAD_RELATIONS : LEAD_EMAIL;
-            add_lead(work, lead,
-                     merged->relations.count == MESSAGE_RELATIONS_MAX ? LEAD_COPIES : listed);
+            add_lead(work, lead, passing_kind(merged, has_chain));
         }
     }
 }
