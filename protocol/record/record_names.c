@@ -176,7 +176,8 @@ struct record_step record_step_of_hold(struct slice text)
 
 static void read_outcome(struct names *names, struct slice disposition, struct slice response)
 {
-    if (message_disposition_is(disposition, MESSAGE_DELIVERED)) {
+    if (message_disposition_is(disposition, MESSAGE_DELIVERED) ||
+        (disposition.size == 0 && response.size == 0)) {
         return;
     }
     const bool is_held = message_disposition_is(disposition, MESSAGE_QUARANTINED);
@@ -212,7 +213,11 @@ static void read_actions(struct names *names, const struct message_record *recor
     read_outcome(names, record->disposition, record->response);
     read_outcome(names, record->overall.disposition, record->overall.response);
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        read_outcome(names, outcomes[i].disposition, outcomes[i].response);
+        /* Thousands of recipients may share one outcome. */
+        if (i == 0 || !slice_equal(outcomes[i].response, outcomes[i - 1].response) ||
+            !slice_equal(outcomes[i].disposition, outcomes[i - 1].disposition)) {
+            read_outcome(names, outcomes[i].disposition, outcomes[i].response);
+        }
     }
     for (size_t i = 0; i < record->relations.count; i++) {
         add_step(names, (struct record_step){.filter = read_filter(relations[i].reason)});

@@ -651,24 +651,27 @@ static struct status read_held(struct store *store, struct change *change, uint6
     const struct message_record original = {.mid = *mid};
     *mid = 0;
     char id[RECORD_ID_SIZE];
-    const struct story_query query = {.kind = view->kind,
-                                      .serial = view->serial,
-                                      .id = slice_of(message_record_id(&original, id)),
-                                      .below = UINT64_MAX};
-    struct codec_list revisions = {0};
-    struct status status =
-        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
-    const struct record_view *all = revisions.items;
-    for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
+    struct story_query query = {.kind = view->kind,
+                                .serial = view->serial,
+                                .id = slice_of(message_record_id(&original, id))};
+    struct status status = OK;
+    /* The first revision is usually the held one, and hundreds of releases may follow it. */
+    for (size_t i = 0; !failed(status) && change->before == NULL && i < STORY_REVISIONS_MAX; i++) {
+        struct codec_list next = {0};
+        status = store_story(store, change->scratch, &query, 1, &next);
+        if (failed(status) || next.count == 0) {
+            break;
+        }
+        const struct record_view *one = next.items;
         struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
-        status =
-            codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
+        query.from_revision = one->revision + 1;
+        status = codec_decode(&message_record_codec, CODEC_SHORT, one->body, change->scratch, held);
         *mid = failed(status) || *mid != 0 ? *mid : message_original(held);
-        if (!failed(status) && all[i].sequence < view->sequence &&
+        if (!failed(status) && one->sequence < view->sequence &&
             message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
             slice_equal(held->sender, change->after->sender)) {
             change->before = counted(held);
-            change->before_sequence = all[i].sequence;
+            change->before_sequence = one->sequence;
         }
     }
     return status;
@@ -707,15 +710,22 @@ static struct status read_archived(struct alert_look *look, const struct story_q
 }
 
 /* The next gateway's log may have been stored after this record. Its message then tells who has received the mail. */
-static struct status read_route(const struct codec_list *revisions, struct arena *arena,
-                                struct message_story *story)
+static struct status read_route(struct store *store, struct codec_list revisions,
+                                struct arena *arena, struct message_story *story)
 {
-    const struct record_view *views = revisions->items;
+    const struct record_view *last =
+        (const struct record_view *)revisions.items + revisions.count - 1;
     struct codec_list list = {0};
-    if (views[revisions->count - 1].revision <= story->newest.revision) {
+    struct status status = OK;
+    if (last->revision <= story->newest.revision) {
         return OK;
     }
-    const struct status status = message_stories_group(revisions, arena, &list);
+    if (last->observed_at_ms == story->newest.observed_at_ms) {
+        status = message_revisions_skip(store, arena, revisions.count - 1, &revisions);
+    }
+    if (!failed(status)) {
+        status = message_stories_group(&revisions, arena, &list);
+    }
     const struct message_story *now = list.items;
     size_t at = 0;
     while (!failed(status) && at < list.count && now[at].newest.revision < story->newest.revision) {
@@ -730,6 +740,31 @@ static struct status read_route(const struct codec_list *revisions, struct arena
     return status;
 }
 
+/* A record with a roster is larger. So many revisions before it tell whether the last of them includes the others. */
+#define LARGE_BODY_SIZE 2048U
+#define PROBED_COUNT 3U
+
+/* A change of a large mailing shows in the record and the revision before it. */
+static struct status read_revisions(struct store *store, const struct story_query *query,
+                                    const struct change *change, struct codec_list *out)
+{
+    struct story_query rest = *query;
+    struct codec_list before = {0};
+    struct status status = OK;
+    if (change->view->body.size >= LARGE_BODY_SIZE) {
+        rest.below = change->view->revision;
+        status = store_story(store, change->scratch, &rest, PROBED_COUNT, &before);
+        rest.below = query->below;
+    }
+    if (!failed(status) && before.count == PROBED_COUNT) {
+        const uint64_t last = ((const struct record_view *)before.items)[PROBED_COUNT - 1].sequence;
+        status = message_revisions_skip(store, change->scratch, PROBED_COUNT - 1, &before);
+        rest.after_sequence = before.count == 1 && last < change->view->sequence ? last - 1 : 0;
+    }
+    return failed(status) ? status
+                          : store_story(store, change->scratch, &rest, STORY_REVISIONS_MAX, out);
+}
+
 /* An appliance may have used the MID for several messages. */
 static struct status read_change(struct alert_look *look, struct change *change)
 {
@@ -742,8 +777,7 @@ static struct status read_change(struct alert_look *look, struct change *change)
                                       .time_ms = view->observed_at_ms};
     struct codec_list revisions;
     struct codec_list list = {0};
-    struct status status =
-        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
+    struct status status = read_revisions(store, &query, change, &revisions);
     if (!failed(status)) {
         status = stories_at(&revisions, view->sequence, change, &list);
     }
@@ -755,7 +789,7 @@ static struct status read_change(struct alert_look *look, struct change *change)
     if (failed(status) || at == list.count) {
         return status;
     }
-    status = read_route(&revisions, change->scratch, &story[at]);
+    status = read_route(store, revisions, change->scratch, &story[at]);
     if (failed(status)) {
         return status;
     }

@@ -13,10 +13,13 @@
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "message_successors.h"
 #include "protocol/delivery.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/record_verdict.h"
+#include "store/find_applied.h"
 
 /* A step ends after the original with which it has read so many bytes. */
 #define STEP_SIZE ((size_t)512 << 10U)
@@ -305,6 +308,16 @@ static struct status share_malware(struct copy_scans *scans, struct revision_rea
                           &(struct family){.original = original, .revisions = {scan, 1}});
 }
 
+/* If not, each release of a spam is spared a search for all earlier ones. */
+static bool may_have_scan(const struct message_record *original, const struct revisions *revisions)
+{
+    bool may = message_count_relations(original, RELATION_KIND_SPLIT_INTO) > 0;
+    for (size_t i = 0; !may && i < revisions->count; i++) {
+        may = is_scan_of(&revisions->items[i], original);
+    }
+    return may;
+}
+
 /* Each use of the MID is examined at its highest revision, which includes the others. */
 static struct status examine_original(struct copy_scans *scans, struct revision_reader *reader,
                                       struct original named)
@@ -319,10 +332,19 @@ static struct status examine_original(struct copy_scans *scans, struct revision_
             continue;
         }
         later_start_ms = part->start_ms;
-        status = examine_family(scans, reader,
-                                &(struct family){.original = part, .revisions = revisions});
+        if (!may_have_scan(part, &revisions)) {
+            continue;
+        }
+        struct successor_search search = {reader->store, store_find_applied,
+                                          .wants_only_copies = true};
+        struct message_record original = *part;
+        status = message_successors_find(&search, part, reader->arena, &original.relations);
         if (!failed(status)) {
-            status = share_malware(scans, reader, part, &revisions);
+            status = examine_family(
+                scans, reader, &(struct family){.original = &original, .revisions = revisions});
+        }
+        if (!failed(status)) {
+            status = share_malware(scans, reader, &original, &revisions);
         }
     }
     buffer_release(&memory);

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import itertools
+import json
 import os
 import time
 from typing import Any
@@ -11,7 +12,7 @@ import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, verdict_line
+from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, stamped, verdict_line
 from testenv.releases import release_build
 from testenv.wait import Failure, contains, wait_for
 
@@ -252,6 +253,112 @@ def test_spam_returns_from_a_management_appliance(node: Node, feed: Feed, serial
         feed.mail(*log)
     assert states(node, "ann") == [(9, "delivered")]
     assert mids(node, "class:mail") == mids(node, "class:spam result:released ip:198.51.100.7") == [9]
+
+
+def test_a_large_mailing_is_retried(node: Node, feed: Feed) -> None:
+    """One mailbox is full. Then AMP convicts a file."""
+    rids = list(range(149))
+    feed.mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <p{rid}x@corp.example>\n" for rid in range(1, 150))
+        + f"Message done DCID 1 MID 1 to RID {rids}").replace("Message finished MID 1 done\n", ""))
+    for hour in range(1, 6):
+        feed.mail("OUT", f"Delayed: DCID {hour + 1} MID 1 to RID 149 - 4.1.0 - Unknown address error "
+                  "('452', ['Full']) []", START_S + 3600 * hour)
+    row, = node.call("records.show", {"mid": 1})["records"]
+    assert [(one["rid"], one["at_ms"]) for one in row["history"] if one["disposition"] == "pending"] == [
+        (149, (START_S + 3600 * hour) * 1000) for hour in range(1, 5)]
+    assert (states(node, "p1x"), states(node, "p149x")) == ([(1, "delivered")], [(1, "waiting")])
+    feed.mail("OUT", verdict_line(SHA256, int(time.time())), time.time())
+    wait_for("the alert", lambda: "W32.Late" in str(node.call("alert.list")))
+
+
+def test_a_long_history_is_marked(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", came(1, "198.51.100.7", NAMED).replace("Message finished MID 1 done\n", ""))
+    for first in (1, 31, 61, 91):
+        feed.read("OUT", "".join(stamped(START_S + 1800 * turn, f"Delayed: DCID {turn + 1} MID 1 to RID 0 - 452 Full")
+                                 for turn in range(first, first + 30)))
+        row, = node.call("records.show", {"mid": 1})["records"]
+        assert row["record"].get("cut", False) == (first == 91)
+
+
+def held_spam(names: list[str]) -> str:
+    return came(1, "198.51.100.7", NAMED + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <{name}@corp.example>\n" for rid, name in enumerate(names) if rid > 0)
+        + "MID 1 using engine: CASE spam positive\nISQ: Tagging MID 1 for quarantine\nISQ: Quarantined MID 1")
+
+
+def releases(copies: dict[int, str]) -> str:
+    return "".join(stamped(START_S + 700 + 3 * mid, [
+        f"Start MID {mid} ICID 0 (ISQ Released Message)", f"ISQ: Reinjected MID 1 as MID {mid}",
+        f"MID {mid} ICID 0 RID 0 To: <{name}@corp.example>", *DELIVERED.format(mid=mid).splitlines(),
+        f"Message finished MID {mid} done"]) for mid, name in copies.items())
+
+
+def test_releases_share_a_revision(node: Node, feed: Feed) -> None:
+    """The 32nd to the 60th release are in one batch. The log of the spam itself comes last."""
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 70))]
+    copies = {mid: names[mid] for mid in range(2, 62)}
+    done = feed.run("--serial", "MX", "--timezone", "UTC", "-o", "json", "-", text=releases(copies))
+    summary = json.loads(done.stdout)
+    assert (summary["records"], summary["accepted"], summary["duplicates"]) == (120, 60 + 32, 28)
+    feed.mail("MX", held_spam(names))
+    for mid in (2, 33, 34, 60, 61):
+        assert states(node, copies[mid]) == [(mid, "delivered")]
+    assert states(node, "p62x") == [(1, "held")]
+    assert {row["record"]["email"]["mid"] for row in found(node, "result:delivered")} == {1}
+
+
+def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed: Feed) -> None:
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 1010))]
+    feed.mail("MX", held_spam(names))
+    for part, is_incomplete in ((range(2, 40), False), (range(40, 1005), True)):
+        feed.read("MX", releases({mid: names[mid] for mid in part}))
+        assert node.call("delivery.search", {"to": "p1x@corp.example"}).get("incomplete", False) == is_incomplete
+
+
+def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
+    """Of 150 recipients, 40 each release a copy. The scanner's log names only the original."""
+    names = ["ann", *(f"p{rid}x" for rid in range(1, 150))]
+    feed.mail("MX", held_spam(names))
+    copies = {mid: names[3 * mid] for mid in range(2, 42)}
+    feed.read("MX", releases(copies))
+    for mid in (2, 33, 34, 41):
+        assert states(node, copies[mid]) == [(mid, "delivered")]
+    assert states(node, "p1x") == [(1, "held")]
+    assert sorted(row["record"]["mid"] for row in node.call("records.show", {"mid": 41})["records"]) == [1, *copies]
+    feed.read("MX", stamped(START_S, "sophos  antivirus - MID 1 0 - Virus 'Troj/Test' 'body.scan/a.exe' 1 0"))
+    assert mids(node, "class:threat result:delivered") == list(copies)
+
+
+@pytest.mark.parametrize("order", (1, -1), ids=("in_order", "return_first"))
+def test_many_held_messages_with_one_message_id(node: Node, feed: Feed, order: int) -> None:
+    def mail(mid: int, address: str, pair: int, end: str) -> str:
+        return came(mid, address, NAMED + f"MID {mid} ICID {mid} RID 1 To: <q{pair}x@corp.example>\n" + end,
+                    f"p{pair}x")
+    done = "Message done DCID {mid} MID {mid} to RID [0, 1]"
+    held = "".join(mail(mid, "198.51.100.7", mid, "MID {mid} using engine: CASE spam positive\n"
+                        "New SMTP DCID {mid} interface 192.0.2.10 address 192.0.2.99 port 6025\n" + done
+                        + " (external quarantine)\nMID {mid} RID [0, 1] Response 'ok:  Message 9{mid}00 accepted'")
+                   for mid in range(1, 41))
+    back = mail(101, "192.0.2.99", 1, done)
+    for log in [("MX", held, START_S), ("MX", back, START_S + 3600)][::order]:
+        feed.mail(*log)
+    assert mids(node, "result:quarantined") == list(range(2, 41))
+    assert states(node, "p1x") == [(101, "delivered")]
+
+
+def test_more_returns_than_a_record_lists(node: Node, feed: Feed) -> None:
+    rids = list(range(41))
+    feed.mail("MX", came(1, "198.51.100.7", NAMED + "".join(
+        f"MID 1 ICID 1 RID {rid} To: <p{rid}x@corp.example>\n" for rid in rids[1:])
+        + "MID 1 using engine: CASE spam positive\nNew SMTP DCID 1 interface 192.0.2.10 address 192.0.2.99 port 6025\n"
+        f"Message done DCID 1 MID 1 to RID {rids} (external quarantine)\n"
+        f"MID 1 RID {rids} Response 'ok:  Message 900 accepted'"))
+    feed.mail("MX", "".join(came(100 + rid, "192.0.2.99", NAMED + DELIVERED, f"p{rid}x") for rid in rids[1:]),
+              START_S + 3600)
+    for rid in (1, 33, 40):
+        assert states(node, f"p{rid}x") == [(100 + rid, "delivered")]
+    assert states(node, "ann") == [(1, "held")]
 
 
 @pytest.mark.parametrize("action", ("drop-attachments-by-name", "drop-macro-enabled-attachments"))
