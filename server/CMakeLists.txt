@@ -231,6 +231,7 @@ add_room(server
         search/search_plan.c
         reports/affected_cautions.c
         reports/affected_links.c
+        reports/affected_pages.c
         reports/affected_people.c
         reports/affected_tally.c
         reports/link_history.c
@@ -252,6 +253,7 @@ add_room(server
         reports/report_top.c
         reports/reporter.c
         reports/summary_maker.c
+        reports/request_numbers.c
         reports/row_rule.c
         reports/row_tally.c
         reports/search_count.c

@@ -56,19 +56,18 @@ uint64_t selection_keep_newest(struct selection *selection, size_t count)
     return selection->since_ms;
 }
 
-/* The highest sequence up to the end of this segment that may fit the query; 0 if there is none. */
-static uint64_t probe(struct selection *selection, struct record_query query, size_t index)
+/* The highest sequence above `after` that may fit the query; 0 if there is none. */
+static uint64_t probe(struct selection *selection, const struct record_query *query, uint64_t after)
 {
     struct selection_read read;
     if (!selection_read_begin(selection, &read)) {
         return 0;
     }
-    query.before_sequence = selection->segments[index].first + SEGMENT_SIZE;
     struct finding finding = {.txn = &read.txn,
                               .tail = &selection->store->tail,
                               .filters = &selection->store->filters,
-                              .query = &query,
-                              .after_sequence = selection->segments[0].first - 1,
+                              .query = query,
+                              .after_sequence = after,
                               .effort = PROBE_EFFORT,
                               .trusts_index = true,
                               .wanted = 1};
@@ -78,13 +77,20 @@ static uint64_t probe(struct selection *selection, struct record_query query, si
     return MAX(finding.next, finding.found);
 }
 
-static void mark_fitting(struct selection *selection, const struct record_query *query, bool *fits)
+bool selection_may_fit(struct store *store, const struct record_query *query)
+{
+    struct selection selection = {.store = store};
+    return probe(&selection, query, 0) != 0 || failed(selection.status);
+}
+
+static void mark_fitting(struct selection *selection, struct record_query query, bool *fits)
 {
     uint64_t highest = UINT64_MAX;
     for (size_t i = selection->segment_count; i-- > 0;) {
         const uint64_t first = selection->segments[i].first;
         if (!fits[i] && highest >= first + SEGMENT_SIZE) {
-            highest = probe(selection, *query, i);
+            query.before_sequence = first + SEGMENT_SIZE;
+            highest = probe(selection, &query, selection->segments[0].first - 1);
         }
         fits[i] |= highest >= first;
     }
@@ -98,7 +104,7 @@ void selection_keep_fitting(struct selection *selection, const struct record_que
         return;
     }
     for (size_t query = 0; query < count; query++) {
-        mark_fitting(selection, &queries[query], fits);
+        mark_fitting(selection, queries[query], fits);
     }
     size_t kept = 0;
     for (size_t i = 0; i < selection->segment_count; i++) {

@@ -35,6 +35,15 @@ void selection_load(struct selection *selection, struct txn *txn, const struct s
 void selection_tally(struct selection *selection, struct txn *txn, struct summary *summary,
                      struct value_table *table);
 
+/* Replace `out` by what a file of summaries keeps of one number of each record. False if memory runs out. */
+bool selection_numbers_write(const uint64_t numbers[SEGMENT_SIZE], struct buffer *out);
+
+/* The kind of that summary. */
+static inline uint64_t selection_numbers_kind(size_t index)
+{
+    return SAVED_KIND_END - SELECTION_NUMBER_COUNT + index;
+}
+
 /* Cache what was made in this transaction, while no other state can be installed; but only once
  * index_rekey can no longer change the keys of a record. */
 void selection_cache(struct store *store, struct txn *txn, struct summary *summary);

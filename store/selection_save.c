@@ -15,10 +15,10 @@
 #include "selection_private.h"
 #include "store_state.h"
 
-_Static_assert(SAVED_SETS_MAX + 2 <= SUMMARY_FILE_COVERS_MAX &&
+_Static_assert(SAVED_SETS_MAX + 3 <= SUMMARY_FILE_COVERS_MAX &&
                    (SAVED_SETS_MAX + 1) * SAVED_KIND_END + (1U << COLUMN_TAG_BITS) <
                        SUMMARY_FILE_ENTRIES_MAX,
-               "the columns and the summary of revisions fit, too");
+               "the columns, the numbers and the summary of revisions fit, too");
 
 /* Kinds that share a draft. The index of each is its bit in a tag. */
 struct kind_group {
@@ -39,6 +39,9 @@ struct saving {
     /* Of the present group's kinds. */
     struct summary columns[COLUMN_TAG_BITS];
     struct summary summary;
+    /* By index and place, and the records that have them. */
+    uint64_t numbers[SELECTION_NUMBER_COUNT][SEGMENT_SIZE];
+    uint64_t measured[SEGMENT_WORDS];
     struct summary_draft draft;
     /* The bytes that the files have left of their shares. */
     int64_t spare;
@@ -59,39 +62,58 @@ static void group_kinds(struct saving *saving, uint64_t seed)
     }
 }
 
-/* False if it is gone. */
-static bool add_record(struct saving *saving, struct txn *txn, uint32_t place)
+static void add_keys(struct saving *saving, struct packed_keys keys, uint32_t place)
 {
-    struct record_row row;
     struct index_key key;
-    if (!record_row_get(txn, saving->summary.first + place, &row)) {
-        return false;
-    }
-    while (packed_keys_next(&row.keys, &key)) {
+    bit_set(saving->section.cover, place);
+    while (packed_keys_next(&keys, &key)) {
         if (key.kind < SAVED_KIND_END && saving->group_of[key.kind] != NULL &&
             !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
             column_draft_add(&saving->group_of[key.kind]->draft, place, key.value,
                              saving->tag_of[key.kind]);
         }
     }
-    return true;
 }
 
-/* The columns cover the records of all sets. */
-static void read_segment(struct saving *saving, struct txn *txn, size_t index)
+/* The columns cover the records of all sets, and the numbers every record. */
+static void read_segment(const struct selection *selection, struct saving *saving, struct txn *txn,
+                         size_t index)
 {
-    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        uint64_t left = 0;
-        for (size_t set = 0; set < saving->lists.set_count; set++) {
-            left |= saving->lists.sets[set][index * SEGMENT_WORDS + word];
+    memset(saving->section.cover, 0, sizeof saving->section.cover);
+    memset(saving->measured, 0, sizeof saving->measured);
+    for (uint32_t place = 0; place < SEGMENT_SIZE; place++) {
+        uint64_t numbers[SELECTION_NUMBER_COUNT] = {0};
+        uint64_t members = 0;
+        struct record_row row;
+        const bool exists = record_row_get(txn, saving->summary.first + place, &row);
+        for (size_t set = 0; exists && set < saving->lists.set_count; set++) {
+            members |= saving->lists.sets[set][index * SEGMENT_WORDS + place / 64];
         }
-        saving->section.cover[word] = 0;
-        while (left != 0) {
-            const unsigned bit = bit_take(&left);
-            const bool exists = add_record(saving, txn, (uint32_t)word * 64 + bit);
-            saving->section.cover[word] |= (uint64_t)exists << bit;
+        if ((members >> place % 64 & 1U) != 0) {
+            add_keys(saving, row.keys, place);
+        }
+        if (exists && selection->measure != NULL) {
+            selection->measure(&(struct record_view){.kind = row.kind, .body = row.body}, numbers);
+            bit_set(saving->measured, place);
+        }
+        for (size_t i = 0; i < SELECTION_NUMBER_COUNT; i++) {
+            saving->numbers[i][place] = numbers[i];
         }
     }
+}
+
+/* Numbers that are all 0, as in a segment of mail, are not saved. */
+static bool draft_numbers(struct saving *saving)
+{
+    struct summary *summary = &saving->summary;
+    bool is_done = true;
+    memcpy(summary->cover, saving->measured, sizeof summary->cover);
+    for (size_t i = 0; is_done && i < SELECTION_NUMBER_COUNT; i++) {
+        summary->kind = selection_numbers_kind(i);
+        is_done = selection_numbers_write(saving->numbers[i], &summary->content) &&
+                  (summary->content.size == 0 || summary_draft_add(&saving->draft, summary));
+    }
+    return is_done;
 }
 
 static bool draft_summary(struct saving *saving, const struct summary *column, const uint64_t *set,
@@ -185,7 +207,8 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     saving->draft = (struct summary_draft){0};
     bool is_done = !summary_cache_get(&selection->store->summaries, summary) ||
                    summary_draft_add(&saving->draft, summary);
-    read_segment(saving, txn, index);
+    read_segment(selection, saving, txn, index);
+    is_done = draft_numbers(saving) && is_done;
     for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
         is_done = draft_group(saving, &saving->groups[kind], index) && is_done;
     }

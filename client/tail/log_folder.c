@@ -22,6 +22,7 @@
 
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/random.h"
 #include "base/units.h"
 #include "log_survey.h"
@@ -29,7 +30,7 @@
 
 #define AHEAD_MAX_MS MINUTE_MS /* Further in the future, a time says nothing. */
 
-/* The best file found so far, and what a look at the whole folder showed. */
+/* What a look at the whole folder showed. */
 struct look {
     struct log_folder *folder;
     const struct log_files *files;
@@ -38,10 +39,7 @@ struct look {
     int current_file;
     struct stat current;
     bool seen[LOG_FOLDER_FILES_MAX];
-
-    char name[NAME_MAX + 1]; /* Empty: none yet. */
-    uint64_t order_ms;
-    struct stat info;
+    size_t queue_max;
 };
 
 static uint64_t ctime_ns(const struct stat *info)
@@ -96,6 +94,7 @@ struct status log_folder_entry(struct log_folder *folder, const struct log_file_
 void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity)
 {
     struct log_read_file *known = log_folder_find(folder, identity->device, identity->inode);
+    folder->queue.count = 0;
     if (known != NULL) {
         *known = (struct log_read_file){.identity = known->identity};
     }
@@ -238,50 +237,61 @@ static bool is_still_unreadable(const struct log_read_file *known, const struct 
            known->refused_ctime_ns == ctime_ns(info) && clock_monotonic_ms() < known->retry_at_ms;
 }
 
-static int64_t begin_ms(const struct look *look, int folder, const char *name,
-                        const struct stat *info)
+static int64_t begin_ms(const struct look *look, int folder, const struct log_folder_unread *unread)
 {
-    struct log_folder_begin *begin = &look->folder->begins[info->st_ino % LOG_FOLDER_FILES_MAX];
-    if (begin->inode == info->st_ino && begin->ctime_ns == ctime_ns(info)) {
+    struct log_folder_begin *begin = &look->folder->begins[unread->inode % LOG_FOLDER_FILES_MAX];
+    if (begin->inode == unread->inode && begin->ctime_ns == unread->ctime_ns) {
         return begin->at_ms;
     }
     struct buffer text = {0};
-    *begin = (struct log_folder_begin){info->st_ino, ctime_ns(info), INT64_MAX};
-    const int file = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+    *begin = (struct log_folder_begin){unread->inode, unread->ctime_ns, INT64_MAX};
+    const int file = openat(folder, unread->name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
     if (file < 0) {
         return begin->at_ms;
     }
     if (!failed(log_ends_head(file, &text))) {
         const struct log_head head = log_ends_read_head(buffer_slice(&text));
-        begin->at_ms = log_ends_begin_ms(&head, look->order_ms);
+        begin->at_ms = log_ends_begin_ms(&head, unread->order_ms);
     }
     buffer_release(&text);
     close(file);
     return begin->at_ms;
 }
 
-/* Whether a file comes before the best one, which has the same time. Copying gives rotated files one time. */
-static bool wins_tie(const struct look *look, int folder, const char *name, const struct stat *info)
+/* Copying gives rotated files one time, so their first lines decide a tie. */
+static bool comes_before(const struct look *look, int folder, const struct log_folder_unread *one,
+                         const struct log_folder_unread *other)
 {
-    const int64_t own_ms = begin_ms(look, folder, name, info);
-    const int64_t best_ms = begin_ms(look, folder, look->name, &look->info);
-    return own_ms != best_ms ? own_ms < best_ms : strcmp(name, look->name) < 0;
+    if (one->order_ms != other->order_ms) {
+        return one->order_ms < other->order_ms;
+    }
+    const int64_t own_ms = begin_ms(look, folder, one);
+    const int64_t other_ms = begin_ms(look, folder, other);
+    return own_ms != other_ms ? own_ms < other_ms : strcmp(one->name, other->name) < 0;
 }
 
 static void consider_unread(struct look *look, int folder, const char *name,
                             const struct stat *info)
 {
+    struct log_folder_queue *queue = &look->folder->queue;
     const bool is_live = log_files_is_live(look->files, name);
     const uint64_t changed_ns = log_files_mtime_ns(info);
     if (!is_live && changed_ns < look->folder->read_before_ns) {
         return;
     }
-    const uint64_t order_ms = is_live ? UINT64_MAX : log_files_order_ms(name, changed_ns / 1000000);
-    if (look->name[0] == '\0' || order_ms < look->order_ms ||
-        (order_ms == look->order_ms && wins_tie(look, folder, name, info))) {
-        (void)snprintf(look->name, sizeof(look->name), "%s", name);
-        look->order_ms = order_ms;
-        look->info = *info;
+    struct log_folder_unread unread = {
+        .order_ms = is_live ? UINT64_MAX : log_files_order_ms(name, changed_ns / 1000000),
+        .inode = info->st_ino,
+        .ctime_ns = ctime_ns(info)};
+    (void)snprintf(unread.name, sizeof(unread.name), "%s", name);
+    size_t at = queue->count;
+    while (at > 0 && comes_before(look, folder, &unread, &queue->files[at - 1])) {
+        at--;
+    }
+    if (at < look->queue_max) {
+        queue->count += queue->count < look->queue_max;
+        memmove(&queue->files[at + 1], &queue->files[at], (queue->count - 1 - at) * sizeof(unread));
+        queue->files[at] = unread;
     }
 }
 
@@ -330,17 +340,30 @@ static void forget_gone(struct look *look)
     look->folder->count = kept;
 }
 
-/* Find the oldest file that is not read. */
+/* Find the oldest files that are not read. Rotation renames files, and a spool's files must go as soon as they are read,
+ * so those have no queue. */
 static struct status look_through(struct look *look, DIR *folder)
 {
+    struct log_folder_queue *queue = &look->folder->queue;
+    const size_t share =
+        number_min(queue->listed_count / LOG_FOLDER_QUEUE_SHARE, LOG_FOLDER_QUEUE_MAX);
+    struct stat info;
+    if (fstat(dirfd(folder), &info) != 0) {
+        return fail_errno(errno, "list %s", look->files->path);
+    }
+    look->queue_max =
+        look->files->is_folder && !look->folder->options.is_live ? number_max(share, 1) : 1;
+    queue->count = queue->next = queue->listed_count = 0;
+    queue->ctime_ns = ctime_ns(&info);
+    queue->end_at_ms = clock_monotonic_ms() + LOG_FOLDER_QUEUE_MS;
     memset(look->seen, 0, sizeof(look->seen));
-    look->name[0] = '\0';
     look->folder->unread = 0;
     look->folder->awaits_cluster = false;
     rewinddir(folder);
     errno = 0;
     for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
         consider(look, dirfd(folder), entry->d_name);
+        queue->listed_count++;
         errno = 0;
     }
     if (errno != 0) {
@@ -351,6 +374,21 @@ static struct status look_through(struct look *look, DIR *folder)
         forget_gone(look);
     }
     return OK;
+}
+
+/* Whether the queue's next file is still the one to read, as far as that shows without a listing. */
+static bool has_queued(const struct look *look, int folder)
+{
+    const struct log_folder_queue *queue = &look->folder->queue;
+    struct stat info;
+    if (queue->next >= queue->count || clock_monotonic_ms() >= queue->end_at_ms ||
+        fstat(folder, &info) != 0 || ctime_ns(&info) != queue->ctime_ns) {
+        return false;
+    }
+    const struct log_folder_unread *next = &queue->files[queue->next];
+    return log_files_stat(look->files, folder, next->name, &info) && info.st_ino == next->inode &&
+           ctime_ns(&info) == next->ctime_ns && info.st_ino != look->current.st_ino &&
+           log_folder_find(look->folder, info.st_dev, info.st_ino) == NULL;
 }
 
 /* -------------------------------------------------------------------------------------- one file */
@@ -475,14 +513,15 @@ static bool is_being_written(const struct stat *info)
 }
 
 /* `error` is why the best file could not be opened. One that says nothing about the file is a failure. */
-static struct status note_unreadable(const struct look *look, int folder, int error)
+static struct status note_unreadable(const struct look *look, int folder, const char *name,
+                                     int error)
 {
     struct stat info;
     struct log_read_file *known = NULL;
     if (error != EACCES && error != EPERM && error != EIO) {
-        return fail_errno(error, "open %s", look->name);
+        return fail_errno(error, "open %s", name);
     }
-    if (!log_files_stat(look->files, folder, look->name, &info)) {
+    if (!log_files_stat(look->files, folder, name, &info)) {
         return OK;
     }
     const struct log_file_identity identity = {.device = info.st_dev, .inode = info.st_ino};
@@ -498,15 +537,15 @@ static struct status note_unreadable(const struct look *look, int folder, int er
 }
 
 /* The best file, if it is to be read; `*again` if another one may be. */
-static struct status take_best(struct look *look, int folder, struct log_folder_file *out,
-                               bool *again)
+static struct status take_best(struct look *look, int folder, const char *name,
+                               struct log_folder_file *out, bool *again)
 {
     struct stat info;
     bool is_next = false;
-    int file = log_files_open(look->files, folder, look->name);
+    int file = log_files_open(look->files, folder, name);
     if (file < 0) {
         *again = errno != ENOENT;
-        return *again ? note_unreadable(look, folder, errno) : OK;
+        return *again ? note_unreadable(look, folder, name, errno) : OK;
     }
     look->folder->waits =
         fstat(file, &info) != 0 || (!look->folder->options.is_live && is_being_written(&info));
@@ -604,19 +643,29 @@ struct status log_folder_next(struct log_folder *folder, const struct log_files 
                         .needed = needed,
                         .needed_count = needed_count,
                         .current_file = current};
+    struct log_folder_queue *queue = &folder->queue;
     *out = (struct log_folder_file){.file = -1};
     folder->waits = false;
     DIR *listing = fstat(current, &look.current) == 0 ? opendir(files->folder) : NULL;
     if (listing == NULL) {
         return fail_errno(errno, "open folder %s", files->folder);
     }
+    /* The caller may have left the last file that it got for later. */
+    if (queue->next == 0 || queue->files[queue->next - 1].inode != look.current.st_ino) {
+        queue->count = 0;
+    }
     struct status status = OK;
     for (bool again = true; again && !failed(status);) {
         again = false;
-        status = look_through(&look, listing);
-        if (!failed(status) && look.name[0] != '\0') {
-            status = take_best(&look, dirfd(listing), out, &again);
+        status = has_queued(&look, dirfd(listing)) ? OK : look_through(&look, listing);
+        if (!failed(status) && queue->next < queue->count) {
+            status =
+                take_best(&look, dirfd(listing), queue->files[queue->next++].name, out, &again);
         }
+    }
+    /* A file that is waited for must not be passed. */
+    if (out->file < 0) {
+        queue->count = 0;
     }
     closedir(listing);
     return status;

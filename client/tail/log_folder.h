@@ -8,6 +8,9 @@
  * it grows all the same, what came is read later; if it has a header, the whole file is, because the lines
  * would otherwise be taken for those of the file that was read last. Files of another kind of log are left out.
  *
+ * One listing of a large folder serves for a sixteenth of its files, so a folder costs what its files do. It is listed
+ * again as soon as a name is added, removed or changed, the next file has changed, or LOG_FOLDER_QUEUE_MS have passed.
+ *
  * A file is removed only if it was read to its end, lies before the checkpoint, and has no reason
  * to be kept (enum log_keep). Each kept file is reported once a run for each reason. Kept files
  * must not use up LOG_FOLDER_FILES_MAX: beyond LOG_FOLDER_KEPT_MAX files they are moved into the
@@ -44,6 +47,9 @@
 
 #define LOG_FOLDER_QUIET_MS 5000
 #define LOG_FOLDER_RETRY_MS 60000
+#define LOG_FOLDER_QUEUE_MS 1000
+#define LOG_FOLDER_QUEUE_SHARE 16U
+#define LOG_FOLDER_QUEUE_MAX (LOG_FOLDER_FILES_MAX / LOG_FOLDER_QUEUE_SHARE)
 /* TCP's keep-alive gives up on a dead sender after 2 hours and 11 minutes. */
 #define LOG_FOLDER_STALL_MAX_MS (3 * HOUR_MS)
 #define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
@@ -112,6 +118,25 @@ struct log_folder_begin {
     int64_t at_ms;
 };
 
+struct log_folder_unread {
+    char name[NAME_MAX + 1];
+    uint64_t order_ms;
+    uint64_t inode;
+    uint64_t ctime_ns;
+};
+
+/* The oldest unread files of the last listing, in their order. */
+struct log_folder_queue {
+    struct log_folder_unread files[LOG_FOLDER_QUEUE_MAX];
+    /* A count of 0 makes the next look list the folder. */
+    size_t count;
+    size_t next;
+    /* The entries of the folder and its last change, as that listing found them. */
+    size_t listed_count;
+    uint64_t ctime_ns;
+    uint64_t end_at_ms; /* Monotonic. */
+};
+
 struct log_folder {
     struct log_folder_options options;
     bool waits;      /* A file is still being written. */
@@ -136,6 +161,7 @@ struct log_folder {
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
     struct log_folder_begin begins[LOG_FOLDER_FILES_MAX]; /* By the rest of the inode's number. */
+    struct log_folder_queue queue;
 };
 
 /* The entry of a file, which is added if there is none. STATUS_FULL if there are more than

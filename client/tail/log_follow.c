@@ -558,8 +558,11 @@ struct status log_follow_sweep(struct log_follow *follow)
         return OK;
     }
     size_t count = list_held(follow, held);
+    /* Only a listing removes files, and the file that it finds is not read now. */
+    follow->folder->queue.count = 0;
     struct status status =
         log_folder_next(follow->folder, &follow->files, follow->file, held, count, &next);
+    follow->folder->queue.count = 0;
     if (next.file >= 0) {
         close(next.file);
     }

@@ -87,13 +87,23 @@ static struct slice spelling(struct observable observable, char room[RECORD_KEY_
                : observable.value;
 }
 
+struct sighting_writer {
+    struct json_writer json; /* First. Every writer of this file is one. */
+    const struct sighting_options *options;
+};
+
 static void put_observable(struct json_writer *json, struct observable observable)
 {
+    const struct sighting_options *options = ((struct sighting_writer *)json)->options;
     char room[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice value = spelling(observable, room);
     json_open(json, '{');
     json_member(json, "type", slice_of(observable.type));
-    json_member(json, "value", spelling(observable, room));
+    json_member(json, "value", value);
     json_close(json, '}');
+    if (options->on_named != NULL) {
+        options->on_named(options->context, observable.type, value);
+    }
 }
 
 /* Read it as "source <relation> related". Nothing if one side was not seen. */
@@ -460,12 +470,12 @@ struct status sighting_write_message(const struct sighting_key *key,
                                      const struct message_record *record, struct buffer *out)
 {
     char external_id[SIGHTING_ID_SIZE];
-    struct json_writer json = {.out = out};
+    struct sighting_writer writer = {{.out = out},
+                                     options != NULL ? options : &(struct sighting_options){0}};
     size_t size_before = out->size;
 
     sighting_external_id(key, external_id);
-    if (!put_message(&json, external_id, options != NULL ? options : &(struct sighting_options){0},
-                     record)) {
+    if (!put_message(&writer.json, external_id, writer.options, record)) {
         out->size = size_before;
         return fail(STATUS_NO_MEMORY, "write a sighting");
     }

@@ -20,8 +20,10 @@
 /* A turn takes no further domain after TURN_MS. A walk ends after WALK_MS, with the newest mail done. */
 #define TURN_MS 500U
 #define WALK_MS 20000U
-/* Each new message of a flagged domain has all its mail read again, so the chore rests longer than it has worked. */
+/* A domain may have much mail to read, so the chore rests longer than it has worked. */
 #define REST_FACTOR 2U
+/* The newest so many messages of a domain are read at each turn, because their later lines are still to come. */
+#define OPEN_COUNT 32U
 
 _Static_assert(PARTS_MAX <= STORE_RECORDS_MAX, "a turn is one submission");
 
@@ -29,9 +31,13 @@ struct walk {
     struct lookalike_recorder *recorder;
     struct lookalike_view row;
     struct message_finder finder;
-    /* The mail from the domain, and our mail to it. */
-    struct alert_finding received;
-    struct alert_finding sent;
+    size_t count;
+    /* Mail before this time goes into `older`. It is 0 until OPEN_COUNT messages were read. */
+    uint64_t before_ms;
+    struct domain_sums newer;
+    struct domain_sums older;
+    /* Some older mail lacked the right mark, or the walk ran out of time. */
+    bool is_unsettled;
 };
 
 /* ---- One message ---- */
@@ -106,10 +112,10 @@ static void add_person(struct alert_finding *sum, struct slice person, struct ar
     }
 }
 
-static void count_message(struct walk *walk, const struct message_record *message, bool is_sent)
+static void count_message(struct domain_sums *sums, const struct message_record *message,
+                          bool is_sent, struct arena *arena)
 {
-    struct arena *arena = &walk->recorder->arena;
-    struct alert_finding *sum = is_sent ? &walk->sent : &walk->received;
+    struct alert_finding *sum = is_sent ? &sums->sent : &sums->received;
     struct arena scratch = {0};
     const union delivery_list all = record_deliveries(message, 0, &scratch);
     sum->count++;
@@ -136,13 +142,67 @@ static struct status take_message(void *context, const struct message_story *sto
     if (walk->finder.is_full) {
         return OK;
     }
+    const bool is_older = message_arrival_ms(message) < walk->before_ms;
+    const size_t part_count = walk->recorder->parts.count;
     if (is_flagged && record_is_counted(message)) {
-        count_message(walk, message, is_sent);
+        count_message(is_older ? &walk->older : &walk->newer, message, is_sent,
+                      &walk->recorder->arena);
     }
     if (!is_flagged || record_is_counted(message)) {
         add_part(walk, message, is_flagged && !is_sent);
     }
+    walk->is_unsettled |= is_older && walk->recorder->parts.count > part_count;
+    if (++walk->count == OPEN_COUNT) {
+        walk->before_ms = message_arrival_ms(message);
+    }
     return OK;
+}
+
+/* ---- Sums ---- */
+
+static struct domain_sums new_sums(struct arena *arena)
+{
+    struct slice *people = arena_alloc(arena, 2 * (size_t)STORE_ALERT_PEOPLE_MAX, sizeof *people);
+    return (struct domain_sums){.received.people.items = people,
+                                .sent.people.items = people + STORE_ALERT_PEOPLE_MAX};
+}
+
+static void add_finding(struct alert_finding *sum, const struct alert_finding *more,
+                        struct arena *arena)
+{
+    sum->count += more->count;
+    sum->last_ms = number_max(sum->last_ms, more->last_ms);
+    sum->has_reached |= more->has_reached;
+    for (size_t i = 0; i < more->people.count; i++) {
+        add_person(sum, more->people.items[i], arena);
+    }
+    sum->has_more_people |= more->has_more_people;
+}
+
+static void add_sums(struct domain_sums *sums, const struct domain_sums *more, struct arena *arena)
+{
+    add_finding(&sums->received, &more->received, arena);
+    add_finding(&sums->sent, &more->sent, arena);
+}
+
+static void forget_sums(struct kept_sums *kept)
+{
+    arena_release(&kept->arena);
+    *kept = (struct kept_sums){0};
+}
+
+static void keep_sums(struct kept_sums *kept, const struct walk *walk)
+{
+    const struct resemblance *match = &walk->row.match;
+    forget_sums(kept);
+    kept->match = (struct resemblance){.domain = arena_copy(&kept->arena, match->domain),
+                                       .first_ms = match->first_ms,
+                                       .imitated = arena_copy(&kept->arena, match->imitated),
+                                       .is_strong = match->is_strong};
+    kept->before_ms = walk->before_ms;
+    kept->through = walk->recorder->through;
+    kept->sums = new_sums(&kept->arena);
+    add_sums(&kept->sums, &walk->older, &kept->arena);
 }
 
 /* ---- One domain ---- */
@@ -163,36 +223,78 @@ static struct slice search_of(struct walk *walk, bool has_received, bool has_sen
     return search;
 }
 
-/* A name that no search takes has no mail. */
-static struct status run_walk(struct walk *walk, const char *more, uint64_t until_ms,
-                              message_finder_visit visit)
+/* With `after`, only messages with a record after that sequence. A name that no search takes has no mail. */
+static struct status run_walk(struct walk *walk, const char *more, struct period period,
+                              uint64_t after, message_finder_visit visit)
 {
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
                                       .value = search_of(walk, true, true, more),
-                                      .until_ms = until_ms};
+                                      .since_ms = period.from_ms,
+                                      .until_ms = period_last_ms(period)};
     struct search_plan *plan = arena_alloc(&walk->recorder->arena, 1, sizeof *plan);
-    bool is_complete = false;
+    bool is_complete = true;
     walk->finder = (struct message_finder){.store = walk->recorder->chore.daemon->store,
                                            .plan = plan,
+                                           .each_revision = after != 0,
+                                           .after_sequence = after,
                                            .end_at_ms = clock_monotonic_ms() + WALK_MS,
                                            .context = walk,
                                            .visit = visit};
-    return failed(search_plan_of(&search, &walk->recorder->arena, plan))
-               ? OK
-               : message_finder_run(&walk->finder, &is_complete);
+    const struct status status = failed(search_plan_of(&search, &walk->recorder->arena, plan))
+                                     ? OK
+                                     : message_finder_run(&walk->finder, &is_complete);
+    walk->is_unsettled = !is_complete || walk->is_unsettled;
+    return status;
+}
+
+static struct status stop_walk(void *context, const struct message_story *story)
+{
+    (void)story;
+    ((struct walk *)context)->finder.is_full = true;
+    return OK;
+}
+
+/* `*out` gets the domain's sums, which are empty unless they still hold; NULL if it has none. */
+static struct status find_sums(const struct walk *walk, struct kept_sums **out)
+{
+    const struct resemblance *match = &walk->row.match;
+    struct kept_sums *kept = walk->recorder->kept;
+    while (!slice_equal(kept->match.domain, match->domain)) {
+        if (++kept == walk->recorder->kept + LOOKALIKE_SUMS_MAX) {
+            return OK;
+        }
+    }
+    struct walk changes = *walk;
+    struct status status = OK;
+    changes.is_unsettled = !lookalike_is_flagged(&walk->row) ||
+                           kept->match.first_ms != match->first_ms ||
+                           !slice_equal(kept->match.imitated, match->imitated) ||
+                           kept->match.is_strong != match->is_strong;
+    if (!changes.is_unsettled) {
+        status =
+            run_walk(&changes, "", (struct period){0, kept->before_ms}, kept->through, stop_walk);
+    }
+    if (changes.is_unsettled) {
+        forget_sums(kept);
+    }
+    *out = kept;
+    return status;
 }
 
 /* The alert's search leaves our replies out, so that they are not contained with the fraudster's mail. */
 static struct alert_finding finding_of(struct walk *walk)
 {
     const struct resemblance *match = &walk->row.match;
-    struct alert_finding finding = walk->sent.count > 0 ? walk->sent : walk->received;
+    struct alert_finding finding =
+        walk->newer.sent.count > 0 ? walk->newer.sent : walk->newer.received;
     finding.kind = ALERT_LOOKALIKE;
-    finding.search = search_of(walk, walk->received.count > 0, walk->received.count == 0, "");
+    finding.search =
+        search_of(walk, walk->newer.received.count > 0, walk->newer.received.count == 0, "");
     finding.first_ms = match->first_ms;
-    finding.last_ms = number_max(walk->sent.last_ms, walk->received.last_ms);
-    finding.count = walk->received.count > 0 ? walk->received.count : walk->sent.count;
-    finding.replies = walk->sent.count;
+    finding.last_ms = number_max(walk->newer.sent.last_ms, walk->newer.received.last_ms);
+    finding.count =
+        walk->newer.received.count > 0 ? walk->newer.received.count : walk->newer.sent.count;
+    finding.replies = walk->newer.sent.count;
     finding.value = match->domain;
     finding.detail = match->imitated;
     finding.how = match->how;
@@ -202,23 +304,34 @@ static struct alert_finding finding_of(struct walk *walk)
 static struct status settle_domain(struct lookalike_recorder *recorder,
                                    const struct lookalike_view *row)
 {
-    struct slice *people =
-        arena_alloc(&recorder->arena, 2 * (size_t)STORE_ALERT_PEOPLE_MAX, sizeof *people);
-    struct walk walk = {recorder, *row, .received.people.items = people,
-                        .sent.people.items = people + STORE_ALERT_PEOPLE_MAX};
-    struct status status =
-        run_walk(&walk, "", row->match.first_ms != LOOKALIKE_UNDATED_MS ? row->match.first_ms : 0,
-                 date_domain);
+    struct arena *arena = &recorder->arena;
+    struct walk walk = {recorder, *row, .newer = new_sums(arena), .older = new_sums(arena)};
+    const uint64_t first_ms = row->match.first_ms != LOOKALIKE_UNDATED_MS ? row->match.first_ms : 0;
+    struct kept_sums *kept = NULL;
+    struct status status = run_walk(&walk, "", period_through(0, first_ms), 0, date_domain);
+    const bool is_flagged = lookalike_is_flagged(&walk.row);
     if (!failed(status)) {
-        status = run_walk(&walk, lookalike_is_flagged(&walk.row) ? "" : " verdict:lookalike", 0,
-                          take_message);
+        status = find_sums(&walk, &kept);
     }
-    if (!failed(status) && !walk.finder.is_full) {
-        recorder->settled.items[recorder->settled.count++] =
-            (struct settled_domain){row->match.domain, row->changes, walk.row.match.first_ms,
-                                    finding_of(&walk), walk.sent.last_ms};
+    const struct period unread = {.from_ms = kept != NULL ? kept->before_ms : 0};
+    if (!failed(status)) {
+        status = run_walk(&walk, is_flagged ? "" : " verdict:lookalike", unread, 0, take_message);
     }
-    return status;
+    if (failed(status) || walk.finder.is_full) {
+        return status;
+    }
+    if (kept != NULL) {
+        add_sums(&walk.older, &kept->sums, arena);
+    }
+    if (is_flagged && walk.before_ms != 0 && !walk.is_unsettled) {
+        keep_sums(kept != NULL ? kept : &recorder->kept[recorder->next_kept++ % LOOKALIKE_SUMS_MAX],
+                  &walk);
+    }
+    add_sums(&walk.newer, &walk.older, arena);
+    recorder->settled.items[recorder->settled.count++] =
+        (struct settled_domain){row->match.domain, row->changes, walk.row.match.first_ms,
+                                finding_of(&walk), walk.newer.sent.last_ms};
+    return OK;
 }
 
 /* ---- Turns ---- */
@@ -227,6 +340,14 @@ static void forget_turn(struct lookalike_recorder *recorder)
 {
     recorder->parts.count = recorder->settled.count = 0;
     arena_release(&recorder->arena);
+}
+
+void lookalike_recorder_release(struct lookalike_recorder *recorder)
+{
+    forget_turn(recorder);
+    for (size_t i = 0; i < LOOKALIKE_SUMS_MAX; i++) {
+        forget_sums(&recorder->kept[i]);
+    }
 }
 
 static struct status propose_settled(struct lookalike_recorder *recorder)
@@ -247,13 +368,26 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
         return propose_settled(recorder);
     }
     forget_turn(recorder);
+    if (recorder->term != chore->daemon->event.term) {
+        lookalike_recorder_release(recorder);
+    }
     recorder->term = chore->daemon->event.term;
     recorder->began_ms = now_ms;
-    const struct status status = store_alert_counters(chore->daemon->store, &counters);
+    struct status status = store_alert_counters(chore->daemon->store, &counters);
     /* During an upgrade, a search may lack the keys that find a domain's mail. */
     if (failed(status) || counters.due == 0 || store_is_reindexing(chore->daemon->store)) {
         return status;
     }
+    struct export_view export = {0};
+    status = store_export(chore->daemon->store, &chore->arena, &export);
+    if (failed(status)) {
+        return status;
+    }
+    if (recorder->deleted != export.last_sequence - export.retained) {
+        lookalike_recorder_release(recorder);
+    }
+    recorder->through = export.last_sequence;
+    recorder->deleted = export.last_sequence - export.retained;
     return chore_work(chore);
 }
 

@@ -506,7 +506,7 @@ static struct rpc_affected find_people(struct walk *walk, struct slice list)
     if (walk->is_told || walk->only.count > 0) {
         affected_people_of_campaign(report, walk->plan, &asked, &walk->told, &affected);
     } else {
-        affected_people(report, walk->plan, &asked, &affected);
+        affected_people(report, walk->plan, &asked, NULL, &affected);
     }
     report->end_at_ms = end_at_ms;
     walk->is_complete = walk->is_complete && affected.complete;

@@ -2,11 +2,16 @@
  * The handler of report.indicators. On a worker thread, each indicator becomes the text of a search, and that
  * search is counted. A link also gets the other requests that belong to it.
  *
+ * Most indicators of a list are *unknown*: no record has a key of the value, of a link's host, or of an address's domain.
+ * The filters of the index tell that, and the archive tells it for a batch in one request. Unknown indicators of one
+ * type all get the same numbers and notes, so only the first is searched for.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/indicators.h"
 #include "handlers.h"
@@ -18,8 +23,10 @@
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
 #include "reports/link_requests.h"
+#include "reports/report_archive.h"
 #include "reports/report_read.h"
 #include "reports/search_count.h"
+#include "reports/search_select.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
 
@@ -27,8 +34,14 @@
 #define PART_MS 2000
 #define COUNT_READING_MS 500
 
-/* So many requests to the host of a link are compared with the link. */
+/* So many archived requests to the host of a link are compared with the link. */
 #define HOST_REQUESTS_MAX 20000
+
+/* Indicators of one request to the archive. With their clauses they stay below OpenSearch's limit of 1,024. */
+#define BATCH_MAX 100
+
+/* The choices of an observable, and those of an address's domain. */
+#define TRACES_MAX (OBSERVABLE_KEYS_MAX + 3)
 
 /* No entry is begun after so many rows, or bytes of them. */
 #define ROWS_FULL 1000
@@ -49,7 +62,91 @@ struct indicator_job {
     /* A bit for each key whose needs were all checked. Those of a party to mail leave out the links. */
     uint64_t checked_kinds;
     struct walked_host *walked;
+    uint64_t key_level;
+    /* The values of the present batch that the archive lacks, and how many entries of the batch are left. */
+    struct slice unarchived[BATCH_MAX];
+    size_t unarchived_count;
+    size_t batch_left;
+    /* By the kind of its first key: the row of an unknown indicator, or NULL. */
+    const struct rpc_indicator_row *unknown[RECORD_KEY_KIND_END];
 };
+
+/* ---- Unknown indicators ---- */
+
+/* The keys of all records that could change the indicator's row or notes. None for a file's name, whose notes depend on
+ * its spelling. */
+static struct search_term traces_of(const struct indicator_job *job,
+                                    const struct record_observable *indicator, struct arena *arena)
+{
+    struct search_term term = {.choices = arena_alloc(arena, TRACES_MAX, sizeof *term.choices)};
+    const struct observable_row *row = observable_row_find(indicator->type);
+    if (row == NULL || row->form == 0) {
+        return term;
+    }
+    term.count =
+        observable_choices(indicator->type, indicator->value, job->key_level, term.choices);
+    if (term.count > 0 && row->form == RECORD_KEY_URL) {
+        const struct slice host = link_parts_of(indicator->value, arena).host;
+        term.choices[term.count++] = (struct search_choice){link_host_key(host), host};
+    } else if (term.count > 0 && row->form == RECORD_KEY_SENDER) {
+        const struct slice domain = record_address_domain(indicator->value);
+        term.choices[term.count++] = (struct search_choice){RECORD_KEY_SENDER_DOMAIN, domain};
+        term.choices[term.count++] = (struct search_choice){RECORD_KEY_FROM_DOMAIN, domain};
+        term.choices[term.count++] = (struct search_choice){RECORD_KEY_REPLY_TO, domain};
+    }
+    return term;
+}
+
+static bool reaches_archive(const struct indicator_job *job)
+{
+    return job->query.since_ms < archive_reach_cut_ms(job->report.reach, ARCHIVE_ALL);
+}
+
+/* Ask the archive about the next entries of the list. */
+static void begin_batch(struct indicator_job *job, struct indicator_list list)
+{
+    struct arena *arena = &job->report.arena;
+    struct search_term terms[BATCH_MAX];
+    bool may_have[BATCH_MAX];
+    struct indicator_entry entry;
+    size_t count = 0;
+    for (; count < BATCH_MAX && !failed(indicator_list_next(&list, arena, &entry));
+         job->batch_left++) {
+        for (size_t i = 0; i < entry.indicators.count && count < BATCH_MAX; i++) {
+            job->unarchived[count] = entry.indicators.items[i].value;
+            terms[count] = traces_of(job, &entry.indicators.items[i], arena);
+            count += terms[count].count > 0;
+        }
+    }
+    report_archive_sift(&job->report, period_through(job->query.since_ms, job->query.until_ms),
+                        terms, count, may_have);
+    job->unarchived_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!may_have[i]) {
+            job->unarchived[job->unarchived_count++] = job->unarchived[i];
+        }
+    }
+}
+
+/* The kind of its first key, or 0 if it may be known. The cluster is asked about all times, because a note tells of
+ * earlier mail that was released in the period. */
+static enum record_key_kind kind_if_unknown(const struct indicator_job *job,
+                                            const struct record_observable *indicator)
+{
+    struct arena arena = {0};
+    const struct search_plan plan = {
+        .terms = {.items = {traces_of(job, indicator, &arena)}, .count = 1}};
+    const bool is_unknown =
+        plan.terms.items[0].count > 0 &&
+        (!reaches_archive(job) ||
+         slices_have(job->unarchived, job->unarchived_count, indicator->value)) &&
+        !search_select_may_find(job->report.store, &plan);
+    const enum record_key_kind kind = is_unknown ? plan.terms.items[0].choices->kind : 0;
+    arena_release(&arena);
+    return kind;
+}
+
+/* ---- One indicator ---- */
 
 struct newest {
     struct message_finder finder;
@@ -76,18 +173,23 @@ static uint64_t find_newest(struct report *report, const struct search_plan *pla
                                        .context = &newest,
                                        .visit = visit_newest}};
     bool is_complete = false;
-    report->status = message_finder_run(&newest.finder, &is_complete);
+    size_t found_count = 0;
+    /* Nearly always the first record answers. */
+    report->status = message_finder_step(&newest.finder, 1, &found_count);
+    if (!failed(report->status) && !newest.finder.is_full && newest.finder.position.sequence != 0) {
+        report->status = message_finder_run(&newest.finder, &is_complete);
+    }
     return newest.at_ms;
 }
 
-static struct slice query_of(const struct record_observable *indicator, struct report *report)
+static struct slice query_of(struct indicator_job *job, const struct record_observable *indicator)
 {
     struct search_choice choices[OBSERVABLE_KEYS_MAX];
     struct buffer text = {0};
-    const size_t count = observable_choices(indicator->type, indicator->value,
-                                            store_key_level(report->store), choices);
+    const size_t count =
+        observable_choices(indicator->type, indicator->value, job->key_level, choices);
     observable_search_print(choices, count, &text);
-    const struct slice query = arena_copy(&report->arena, buffer_slice(&text));
+    const struct slice query = arena_copy(&job->report.arena, buffer_slice(&text));
     buffer_release(&text);
     return query;
 }
@@ -99,6 +201,11 @@ static void note_unread(struct indicator_job *job, struct slice text)
     indicator_unread_add(&hits->unread, text);
 }
 
+static bool is_archive_missing(const struct report *report)
+{
+    return report->reach->missing.until_ms != 0 || failed(report->reach->status);
+}
+
 static void count_row(struct indicator_job *job, const struct search_plan *plan,
                       struct rpc_indicator_row *row)
 {
@@ -107,12 +214,11 @@ static void count_row(struct indicator_job *job, const struct search_plan *plan,
                                           ? search_count(report, plan, COUNT_READING_MS)
                                           : (struct search_count){0};
     row->messages = rpc_count_messages(found.count, found.requests, found.uncounted);
-    struct link_requests others = {.read_max = HOST_REQUESTS_MAX, .walked = &job->walked};
+    struct link_requests others = {.archived_max = HOST_REQUESTS_MAX, .walked = &job->walked};
     link_requests_find(report, plan, &others);
     row->requests = found.requests + others.pages;
     row->connections = others.connections;
-    row->at_least = !found.is_exact || others.is_partial || report->reach->missing.until_ms != 0 ||
-                    failed(report->reach->status);
+    row->at_least = !found.is_exact || others.is_partial || is_archive_missing(report);
     if (found.count > 0 && !failed(report->status)) {
         row->last_seen_ms = find_newest(report, plan);
     }
@@ -162,7 +268,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
     struct rpc_indicator_row row = {.type = indicator->type,
                                     .value = indicator->value,
                                     .mark = mark,
-                                    .query = query_of(indicator, report)};
+                                    .query = query_of(job, indicator)};
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
                                       .value = row.query,
                                       .since_ms = job->query.since_ms,
@@ -176,9 +282,15 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
     } else if (failed(status)) {
         report->status = status;
     } else {
-        plan.terms.items[0].implies_reply_to = true;
-        count_row(job, &plan, &row);
-        add_notes(job, &plan, &row);
+        const enum record_key_kind kind = kind_if_unknown(job, indicator);
+        if (kind != 0 && job->unknown[kind] != NULL) {
+            row.at_least = job->unknown[kind]->at_least || is_archive_missing(report);
+        } else {
+            plan.terms.items[0].implies_reply_to = true;
+            count_row(job, &plan, &row);
+            add_notes(job, &plan, &row);
+            job->unknown[kind] = &job->hits.rows.items[job->hits.rows.count];
+        }
         job->hits.rows.items[job->hits.rows.count++] = row;
         job->rows_size += row.value.size + row.query.size;
     }
@@ -191,6 +303,13 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
     const uint64_t pause_at_ms = clock_monotonic_ms() + PART_MS;
     do {
         struct indicator_entry entry;
+        if (job->batch_left == 0 && reaches_archive(job)) {
+            begin_batch(job, *list);
+        }
+        if (failed(report->status)) {
+            return;
+        }
+        job->batch_left -= job->batch_left > 0;
         const struct status status = indicator_list_next(list, &report->arena, &entry);
         if (failed(status)) {
             report->status = status.code == STATUS_NOT_FOUND ? OK : status;
@@ -262,6 +381,9 @@ static struct status run_job(struct read_job *read)
     job->asked_kinds = 0;
     job->checked_kinds = 0;
     job->walked = NULL;
+    job->key_level = store_key_level(report->store);
+    job->unarchived_count = job->batch_left = 0;
+    memset(job->unknown, 0, sizeof job->unknown);
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
     job->rows_size = 0;

@@ -17,7 +17,6 @@
 #include "catalogue/requests.h"
 #include "cloud/instance.h"
 #include "handlers.h"
-#include "https/json_read.h"
 #include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -47,6 +46,8 @@ struct observation {
     /* The key that is being searched, and the number of its sightings. */
     enum record_key_kind kind;
     size_t count;
+    /* The sighting that was written last names the observable. */
+    bool is_named;
     bool more;
 };
 
@@ -63,33 +64,18 @@ static struct slice normal_form(const struct observable_row *row, struct slice v
                : value;
 }
 
-static bool is_asked(const struct observation *observation, const json_t *observable)
+static void on_named(void *context, const char *type, struct slice value)
 {
+    struct observation *observation = context;
     char room[RECORD_KEY_SIZE_MAX + 1];
     const struct observable_row *row = observation->row;
-    if (!slice_equal(json_text(observable, "type"), slice_of(row->type))) {
-        return false;
+    if (observation->is_named || strcmp(type, row->type) != 0) {
+        return;
     }
-    const struct slice value = normal_form(row, json_text(observable, "value"), room);
-    return slice_equal(value, observation->value) ||
-           (row->relay_keys[0] == RECORD_KEY_SENDER &&
-            slice_equal(sender_strip_batv(value), observation->value));
-}
-
-static bool is_named(const struct observation *observation, const json_t *sighting)
-{
-    const json_t *observables = json_object_get(sighting, "observables");
-    const json_t *relations = json_object_get(sighting, "relations");
-    bool named = false;
-    for (size_t i = 0; i < json_array_size(observables) && !named; i++) {
-        named = is_asked(observation, json_array_get(observables, i));
-    }
-    for (size_t i = 0; i < json_array_size(relations) && !named; i++) {
-        const json_t *relation = json_array_get(relations, i);
-        named = is_asked(observation, json_object_get(relation, "source")) ||
-                is_asked(observation, json_object_get(relation, "related"));
-    }
-    return named;
+    value = normal_form(row, value, room);
+    observation->is_named = slice_equal(value, observation->value) ||
+                            (row->relay_keys[0] == RECORD_KEY_SENDER &&
+                             slice_equal(sender_strip_batv(value), observation->value));
 }
 
 /* STATUS_BUSY, here and below: the answer is full, or the time is over. */
@@ -139,6 +125,11 @@ static void list_asked_recipient(const struct observation *observation,
 static struct status add_message(void *context, const struct message_story *story)
 {
     struct observation *observation = context;
+    /* The index finds every subject that has the words. */
+    if (observation->kind == RECORD_KEY_WORD &&
+        !slice_equal(story->whole.subject, observation->value)) {
+        return OK;
+    }
     const struct sighting_key key = {
         .cluster_id = observation->cluster_id,
         .kind = story->newest.kind,
@@ -152,17 +143,11 @@ static struct status add_message(void *context, const struct message_story *stor
         list_asked_recipient(observation, &record, recipients);
     }
     struct buffer text = {0};
-    const struct sighting_options unasked = {.omitted = observation->options.omitted};
-    struct status status = sighting_write_message(&key, &unasked, &record, &text);
-    json_t *sighting = json_read(buffer_slice(&text));
-    if (sighting == NULL) {
-        status = fail(STATUS_NO_MEMORY, "write a sighting");
-    } else if (is_named(observation, sighting)) {
-        buffer_clear(&text);
-        status = sighting_write_message(&key, &observation->options, &record, &text);
-        status = failed(status) ? status : append(observation, buffer_slice(&text));
+    observation->is_named = false;
+    struct status status = sighting_write_message(&key, &observation->options, &record, &text);
+    if (!failed(status) && observation->is_named) {
+        status = append(observation, buffer_slice(&text));
     }
-    json_decref(sighting);
     buffer_release(&text);
     return status;
 }
@@ -263,6 +248,8 @@ static struct status observe(struct call *call, const struct observable_row *row
         .page_url = arena_copy(observation->job.arena, slice_of(call->daemon->config.page_url)),
         .asked_type = slice_of(row->type),
         .asked_value = arena_copy(observation->job.arena, value),
+        .on_named = on_named,
+        .context = observation,
     };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
     observation->value = arena_copy(observation->job.arena, normal_form(row, value, room));

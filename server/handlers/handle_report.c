@@ -19,6 +19,7 @@
 #include "protocol/methods.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
+#include "reports/affected_pages.h"
 #include "reports/affected_people.h"
 #include "reports/held_mail.h"
 #include "reports/report.h"
@@ -58,6 +59,8 @@ struct job {
     bool is_empty;
     /* For struct search_answer. */
     uint64_t needs;
+    /* Of report.affected. */
+    struct kept_report *kept;
 };
 
 /* ---- Beginning and ending ---- */
@@ -69,6 +72,11 @@ static struct status run_job(struct read_job *read)
     job->report.status = OK;
     job->report.archived_copies = 0;
     job->view = job->blank;
+    if (job->kept != NULL && job->kept->has_answer) {
+        job->view.affected = job->kept->answer;
+        affected_people_list(&job->report, &job->kept->tally, read->call->in, &job->view.affected);
+        return job->report.status;
+    }
     job->run(job);
     const bool is_affected = read->call->row == &rpc_methods[RPC_REPORT_AFFECTED];
     const bool is_flow = read->call->row == &rpc_methods[RPC_REPORT_FLOW];
@@ -95,12 +103,23 @@ static struct status on_done(struct read_job *read)
         (job->freshness->reindexing || job->freshness->missing.until_ms != 0)) {
         report_share_withdraw(&job->view.top);
     }
-    return call_reply(read->call, &job->view);
+    const struct status status = call_reply(read->call, &job->view);
+    if (job->kept != NULL) {
+        affected_pages_keep(read->call->daemon->pages, job->kept, &job->view.affected);
+        job->kept = NULL;
+    }
+    return status;
+}
+
+static void release_job(struct read_job *read)
+{
+    affected_pages_destroy(((struct job *)read)->kept);
 }
 
 static struct job *create_job(struct call *call, void (*run)(struct job *job))
 {
-    static const struct read_kind kind = {.run = run_job, .done = on_done, .may_reach = true};
+    static const struct read_kind kind = {
+        .run = run_job, .done = on_done, .release = release_job, .may_reach = true};
     struct job *job = reads_create(call, &kind, sizeof *job);
     report_read_init(&job->report, &job->read);
     job->run = run;
@@ -214,8 +233,9 @@ static struct status check_list(struct slice name)
 static void run_affected(struct job *job)
 {
     struct rpc_affected *affected = &job->view.affected;
+    affected_tally_release(&job->kept->tally);
     const bool lacks_links =
-        affected_people(&job->report, &job->plan, job->read.call->in, affected);
+        affected_people(&job->report, &job->plan, job->read.call->in, &job->kept->tally, affected);
     job->needs = lacks_links ? LOGGED(LINKS) : 0;
     job->is_empty = !affected->limited && affected->messages + affected->requests == 0;
 }
@@ -224,6 +244,7 @@ struct status handle_report_affected(struct call *call, const struct rpc_affecte
 {
     struct job *job = create_job(call, run_affected);
     job->freshness = &job->view.affected.freshness;
+    job->kept = affected_pages_take(call->daemon->pages, in);
     struct status status = check_list(in->list);
     if (!failed(status)) {
         status = search_plan_of(&in->search, &job->report.arena, &job->plan);

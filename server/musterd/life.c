@@ -442,6 +442,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
     daemon->reads->archive = &life->archive_reads;
+    daemon->pages = &life->affected_pages;
     daemon->archiver = &life->archiver;
     daemon->deleter = &life->deleter;
     daemon->write_gate = write_gate_create();

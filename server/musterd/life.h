@@ -37,6 +37,7 @@
 #include "repair/damaged_files.h"
 #include "repair/scrubber.h"
 #include "repair/succession.h"
+#include "reports/affected_pages.h"
 #include "reports/reporter.h"
 #include "reports/summary_maker.h"
 #include "response/remedies.h"
@@ -84,6 +85,7 @@ struct life {
     struct remedies remedies;
     struct filter_maker filter_maker;
     struct summary_maker summary_maker;
+    struct affected_pages affected_pages;
     struct inspector inspector;
     struct access_log access_log;
     struct directory_sessions directory;

@@ -97,6 +97,7 @@ void workers_init(struct life *life)
     damaged_files_init(&life->damaged_files, runner);
     filter_maker_init(&life->filter_maker, runner);
     summary_maker_init(&life->summary_maker, runner);
+    affected_pages_init(&life->affected_pages, runner);
     directory_tokens_init(&life->directory_tokens, runner);
 }
 
@@ -116,11 +117,12 @@ static void free_chores(struct daemon *daemon)
 {
     archiver_release(daemon->archiver);
     collector_release(daemon->collector);
+    affected_pages_release(daemon->pages);
     mover_release(&life_of(daemon)->mover);
     order_runner_release(&life_of(daemon)->order_runner);
     alert_watches_release(&life_of(daemon)->alerter.watches);
     domain_look_release(&life_of(daemon)->alerter.domains);
-    arena_release(&life_of(daemon)->lookalike_recorder.arena);
+    lookalike_recorder_release(&life_of(daemon)->lookalike_recorder);
 }
 
 /* ---- Appliances, records and sessions ---- */

@@ -25,6 +25,7 @@
 
 struct command;
 struct access_log;
+struct affected_pages;
 struct alerter;
 struct announcer;
 struct archiver;
@@ -151,6 +152,7 @@ struct daemon {
     struct succession *succession; /* Ordered for when everything is closed. */
     struct sessions *sessions;     /* Of the web page. Never NULL. */
     struct reads *reads;           /* That callers wait for. Never NULL. */
+    struct affected_pages *pages;  /* Of reports. Never NULL. */
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct host_duties *duties;    /* Never NULL. */

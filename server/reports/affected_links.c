@@ -14,8 +14,9 @@
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
 #include "search/search_archive.h"
+#include "search_select.h"
 
-/* Records of one step of a probe. Nearly always the first one answers. */
+/* Records of each further step of a probe. Nearly always the first record answers. */
 #define PROBE_STEP_COUNT 8
 
 struct affected_link *affected_links_add(struct affected_links *links, struct report *report,
@@ -127,6 +128,19 @@ struct period affected_memory_before(uint64_t at_ms)
                            at_ms > 0 ? at_ms : 1};
 }
 
+/* Reports look up thousands of links, and nobody has asked for most of them. */
+static bool is_plainly_empty(struct report *report, const struct search_plan *plan)
+{
+    const enum archive_scope scope = search_archive_scope(plan);
+    if (failed(report->status) ||
+        plan->period.from_ms < archive_reach_cut_ms(report->reach, scope) ||
+        search_select_may_find(report->store, plan)) {
+        return false;
+    }
+    archive_reach_cover(report->reach, scope, plan->period.from_ms, period_last_ms(plan->period));
+    return true;
+}
+
 bool affected_walk(struct report *report, const struct search_plan *plan,
                    struct message_finder *finder)
 {
@@ -138,6 +152,9 @@ bool affected_walk(struct report *report, const struct search_plan *plan,
         finder->end_at_ms = report->end_at_ms;
     }
     if (!failed(report->status) && clock_monotonic_ms() < finder->end_at_ms) {
+        if (finder->position.sequence == 0 && is_plainly_empty(report, plan)) {
+            return true;
+        }
         report->status = message_finder_run(finder, &is_complete);
     }
     return is_complete;
@@ -168,9 +185,13 @@ static enum familiarity find_any(struct report *report, const struct search_plan
                                     .context = &probing,
                                     .visit = visit_any};
     probing.finder = &finder;
-    while (!failed(report->status) && !message_finder_is_spent(&finder)) {
+    if (!message_finder_is_spent(&finder) && is_plainly_empty(report, plan)) {
+        return FAMILIARITY_NEW;
+    }
+    for (size_t count = 1; !failed(report->status) && !message_finder_is_spent(&finder);
+         count = PROBE_STEP_COUNT) {
         size_t found_count = 0;
-        report->status = message_finder_step(&finder, PROBE_STEP_COUNT, &found_count);
+        report->status = message_finder_step(&finder, count, &found_count);
         if (finder.is_full) {
             return FAMILIARITY_KNOWN;
         }

@@ -48,7 +48,8 @@ struct gathering {
     /* NULL for a search. */
     const struct affected_campaign *campaign;
     struct message_finder finder;
-    struct affected_tally tally;
+    /* The caller's. */
+    struct affected_tally *tally;
     struct affected_links urls;
     struct affected_links hosts;
     /* The hosts again, to be probed as senders. Empty until a link may be a footer. */
@@ -68,13 +69,13 @@ struct gathering {
     /* The one that is being looked up. */
     struct affected_link *link;
     bool is_new_host;
+    /* What visit_host() needs of a host that is not new: connections, and the pages of `urls`. */
+    struct visit_sieve pages;
     /* What the caller gave, also if that is a search, which has no `campaign`. */
     const struct affected_campaign *given;
     /* In the first walk: web requests that the search finds are clicks. */
     bool takes_requests;
     bool takes_copies;
-    /* With `takes_copies`: what affected_cautions.h needs to know of the messages. */
-    struct buffer own_messages;
     bool has_aged_holds;
     bool is_complete;
 };
@@ -290,7 +291,7 @@ static struct status add_request(struct gathering *gathering, const struct messa
     const struct record_result *result = results.items;
     if (request.seen != LINK_VISIT_NONE &&
         !slice_equal(result->cause, slice_of(RESULT_CAUSE_LOGIN))) {
-        affected_tally_add(&gathering->tally,
+        affected_tally_add(gathering->tally,
                            (struct meeting){.list = is_telling ? list : AFFECTED_FAMILIAR,
                                             .person = record->request.user.size > 0
                                                           ? record->request.user
@@ -303,7 +304,7 @@ static struct status add_request(struct gathering *gathering, const struct messa
                                             .detail = url});
     }
     arena_release(&arena);
-    gathering->finder.is_full = gathering->tally.is_full;
+    gathering->finder.is_full = gathering->tally->is_full;
     return gathering->report->status;
 }
 
@@ -474,7 +475,7 @@ static void add_delivery(struct gathering *gathering, struct meeting meeting,
                               &meeting.person)) {
         meeting.person = delivery->outcome.recipient;
     }
-    affected_tally_add(&gathering->tally, meeting);
+    affected_tally_add(gathering->tally, meeting);
     gathering->has_aged_holds |= delivery->state == DELIVERY_MAYBE_EXPIRED;
     /* Mail that is on its way may have arrived by the time the list is used. */
     if (gathering->takes_copies && !meeting.is_removed && meeting.list != AFFECTED_HELD &&
@@ -484,7 +485,7 @@ static void add_delivery(struct gathering *gathering, struct meeting meeting,
             slice_of(message_record_id(&(struct message_record){.mid = meeting.sequence}, number));
         meeting.message_id = delivery->record->message_id;
         meeting.sender = delivery->record->sender;
-        affected_tally_add(&gathering->tally, meeting);
+        affected_tally_add(gathering->tally, meeting);
     }
 }
 
@@ -500,7 +501,7 @@ static void add_message(struct gathering *gathering, const struct message_record
     uint64_t unnamed = record->cut ? number_minus(record->recipient_count, count) : 0;
     bool has_ended_here = false;
     if (gathering->takes_copies) {
-        affected_cautions_add_own(&gathering->own_messages, record);
+        affected_cautions_add_own(&gathering->tally->own_messages, record);
     }
     for (size_t i = 0; count + unnamed > 0 && i < deliveries.count; i++) {
         if (deliveries.items[i].state != DELIVERY_CONTINUED) {
@@ -511,7 +512,7 @@ static void add_message(struct gathering *gathering, const struct message_record
     }
     if (unnamed > 0 && has_ended_here && !record_is_replaced(record)) {
         meeting.unnamed = unnamed;
-        affected_tally_add(&gathering->tally, meeting);
+        affected_tally_add(gathering->tally, meeting);
     }
     add_links(gathering, record);
 }
@@ -589,16 +590,16 @@ static struct status visit_found(void *context, const struct message_story *stor
     if (gathering->campaign != NULL && !is_hidden) {
         add_member(gathering, &story->whole);
     }
-    const size_t size_before = gathering->tally.meetings.size;
+    const size_t size_before = gathering->tally->meetings.size;
     if (!failed(status)) {
         add_family(gathering, &family);
     }
-    const bool has_people = gathering->tally.meetings.size > size_before;
+    const bool has_people = gathering->tally->meetings.size > size_before;
     gathering->counted_count +=
         record_is_counted(&story->whole) || (has_people && gathering->campaign == NULL &&
                                              stands_for_copies(&gathering->plan->terms, &family));
     arena_release(&family.arena);
-    gathering->finder.is_full = gathering->tally.is_full;
+    gathering->finder.is_full = gathering->tally->is_full;
     return failed(status) ? status : gathering->report->status;
 }
 
@@ -626,27 +627,29 @@ static struct status visit_reply(void *context, const struct message_story *stor
                                    affected_memory_before(start_of_campaign(gathering)));
     }
     if (address->familiarity != FAMILIARITY_KNOWN ||
-        affected_tally_has_subject(&gathering->tally, sender, record->subject)) {
-        affected_tally_add(&gathering->tally, (struct meeting){.list = AFFECTED_REPLIED,
-                                                               .person = sender,
-                                                               .sequence = story->newest.sequence,
-                                                               .at_ms = record->start_ms,
-                                                               .detail = record->subject});
+        affected_tally_has_subject(gathering->tally, sender, record->subject)) {
+        affected_tally_add(gathering->tally, (struct meeting){.list = AFFECTED_REPLIED,
+                                                              .person = sender,
+                                                              .sequence = story->newest.sequence,
+                                                              .at_ms = record->start_ms,
+                                                              .detail = record->subject});
     }
-    gathering->finder.is_full = gathering->tally.is_full;
+    gathering->finder.is_full = gathering->tally->is_full;
     return gathering->report->status;
 }
 
 /* ---- Walks ---- */
 
+/* `sieve` may be NULL. */
 static void walk(struct gathering *gathering, const struct search_plan *plan, uint64_t end_at_ms,
-                 message_finder_visit visit)
+                 message_finder_visit visit, const struct visit_sieve *sieve)
 {
-    gathering->finder =
-        (struct message_finder){.end_at_ms = end_at_ms, .context = gathering, .visit = visit};
-    if (!affected_walk(gathering->report, plan, &gathering->finder)) {
-        gathering->is_complete = false;
-    }
+    struct message_finder *finder = &gathering->finder;
+    *finder = (struct message_finder){.end_at_ms = end_at_ms, .context = gathering, .visit = visit};
+    const bool is_complete = sieve != NULL
+                                 ? link_requests_walk(gathering->report, plan, sieve, finder)
+                                 : affected_walk(gathering->report, plan, finder);
+    gathering->is_complete &= is_complete;
 }
 
 /* The records of a link's key: replies if that is a recipient, and otherwise web requests. */
@@ -667,7 +670,8 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
         plan.period.from_ms = number_minus(start_of_campaign(gathering), CLOCK_SLACK_MS);
     }
     gathering->link = link;
-    walk(gathering, &plan, report->end_at_ms, visit);
+    walk(gathering, &plan, report->end_at_ms, visit,
+         visit == visit_host && !gathering->is_new_host ? &gathering->pages : NULL);
 }
 
 /* A search can have thousands of hosts, so it judges only those that somebody went to. Where the logs begin, every host
@@ -694,8 +698,10 @@ static void walk_host(struct gathering *gathering, struct affected_link *host)
 /* Requests for a link as it is written come first, because a busy host can take all the time. */
 static void walk_requests(struct gathering *gathering)
 {
+    visit_sieve_add(&gathering->pages, LINK_VISIT_CONNECTION);
     for (size_t i = 0; i < gathering->urls.count; i++) {
         struct affected_link *url = &gathering->urls.items[i];
+        visit_sieve_add(&gathering->pages, request_numbers_page(url->parts.path));
         if (is_looked_up(gathering, url)) {
             walk_link(gathering, url, RECORD_KEY_URL, visit_click);
         }
@@ -703,7 +709,7 @@ static void walk_requests(struct gathering *gathering)
     if (gathering->takes_requests) {
         struct link_requests asked = {.context = gathering, .visit = visit_asked};
         link_requests_find(gathering->report, gathering->plan, &asked);
-        gathering->is_complete &= !asked.is_partial && !gathering->tally.is_full;
+        gathering->is_complete &= !asked.is_partial && !gathering->tally->is_full;
     }
     for (size_t i = 0; i < gathering->hosts.count; i++) {
         walk_host(gathering, &gathering->hosts.items[i]);
@@ -766,6 +772,13 @@ static void list_links(const struct gathering *gathering, const struct affected_
     }
 }
 
+void affected_people_list(struct report *report, struct affected_tally *tally,
+                          const struct rpc_affected_query *asked, struct rpc_affected *out)
+{
+    out->lists = affected_tally_lists(tally, asked, &report->arena);
+    affected_cautions_set(report, &tally->own_messages, out->lists);
+}
+
 static void make_answer(struct gathering *gathering, const struct rpc_affected_query *asked,
                         struct rpc_affected *out)
 {
@@ -787,7 +800,8 @@ static void make_answer(struct gathering *gathering, const struct rpc_affected_q
     if (out->links.count > RPC_AFFECTED_LINKS_MAX) {
         out->links.count = RPC_AFFECTED_LINKS_MAX;
     }
-    affected_tally_lists(&gathering->tally, asked, last, arena, out);
+    affected_tally_sort(gathering->tally, asked, last, out);
+    affected_people_list(gathering->report, gathering->tally, asked, out);
     const bool shows_held = asked->list.size == 0 ||
                             slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_HELD)));
     if (gathering->has_aged_holds && shows_held) {
@@ -803,14 +817,14 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
     gathering->takes_copies = affected_is_copies(asked->list);
     gathering->first_ms = UINT64_MAX;
     /* Mail is removed by the list of copies, so that list may take as long as its caller waits. */
-    if (gathering->takes_copies && !gathering->tally.lists_all && report->reach != NULL) {
+    if (gathering->takes_copies && !gathering->tally->lists_all && report->reach != NULL) {
         report->end_at_ms = MAX(report->end_at_ms, report->reach->end_at_ms);
     }
-    walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found);
+    walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found, NULL);
     for (size_t i = 0; gathering->campaign != NULL && i < gathering->campaign->more_plan_count;
          i++) {
         gathering->plan = &gathering->campaign->more_plans[i];
-        walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found);
+        walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found, NULL);
     }
     /* A case still knows its sites when its mail has expired. */
     if (gathering->campaign == NULL || gathering->first_ms != UINT64_MAX ||
@@ -820,13 +834,10 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
     }
     if (!failed(report->status)) {
         make_answer(gathering, asked, out);
-        affected_cautions_set(report, &gathering->own_messages, out->lists);
     }
     out->limited = !gathering->is_complete || gathering->urls.is_full || gathering->hosts.is_full ||
                    gathering->addresses.is_full;
     out->complete = !out->limited && out->unnamed == 0;
-    affected_tally_release(&gathering->tally);
-    buffer_release(&gathering->own_messages);
     buffer_release(&gathering->mentions);
 }
 
@@ -857,11 +868,16 @@ static void note_unseen_clicks(const struct gathering *gathering, union list_of_
 }
 
 bool affected_people(struct report *report, const struct search_plan *plan,
-                     const struct rpc_affected_query *asked, struct rpc_affected *out)
+                     const struct rpc_affected_query *asked, struct affected_tally *kept,
+                     struct rpc_affected *out)
 {
-    struct gathering gathering = {
-        .report = report, .plan = plan, .takes_requests = !asks_for_words(&plan->terms)};
+    struct affected_tally tally = {0};
+    struct gathering gathering = {.report = report,
+                                  .plan = plan,
+                                  .tally = kept != NULL ? kept : &tally,
+                                  .takes_requests = !asks_for_words(&plan->terms)};
     gather(&gathering, asked, out);
+    affected_tally_release(&tally);
     /* The lists also have the people of further copies, which no other total includes. */
     if (gathering.counted_count > 0) {
         out->messages = gathering.counted_count;
@@ -882,15 +898,17 @@ void affected_people_of_campaign(struct report *report, const struct search_plan
                                  const struct rpc_affected_query *asked,
                                  const struct affected_campaign *campaign, struct rpc_affected *out)
 {
+    struct affected_tally tally = {.lists_all = campaign->lists_all};
     struct gathering gathering = {.report = report,
                                   .plan = plan,
                                   .campaign = campaign->is_search ? NULL : campaign,
                                   .given = campaign,
                                   .takes_requests =
                                       campaign->is_search && !asks_for_words(&plan->terms),
-                                  .tally.lists_all = campaign->lists_all,
+                                  .tally = &tally,
                                   .urls = campaign->urls,
                                   .hosts = campaign->hosts,
                                   .addresses = campaign->addresses};
     gather(&gathering, asked, out);
+    affected_tally_release(&tally);
 }

@@ -33,12 +33,19 @@
 #define SERVER_AFFECTED_PEOPLE_H
 
 #include "affected_links.h"
+#include "affected_tally.h"
 
 /* Only `list`, `after`, `familiar` and `pictures` of `asked` count. Lack of time is no failure, but an
  * incomplete answer. Returns true if the answer lists no clicks because the received mail has no link. That is right only
- * if its gateways log links, which the caller must check (notes/coverage_check.h). */
+ * if its gateways log links, which the caller must check (notes/coverage_check.h). `kept` is NULL, or an empty tally
+ * that gets all people. */
 bool affected_people(struct report *report, const struct search_plan *plan,
-                     const struct rpc_affected_query *asked, struct rpc_affected *out);
+                     const struct rpc_affected_query *asked, struct affected_tally *kept,
+                     struct rpc_affected *out);
+
+/* Set the lists of `out` to a page of such a tally. */
+void affected_people_list(struct report *report, struct affected_tally *tally,
+                          const struct rpc_affected_query *asked, struct rpc_affected *out);
 
 struct affected_campaign {
     /* Those of the reported mail, which are judged already. The members' are added. */

@@ -239,110 +239,124 @@ static struct rpc_affected_row row_of(const struct meeting *meetings, size_t cou
     return row;
 }
 
-struct listing {
-    struct rpc_affected_list *list;
-    size_t row_max;
-    struct slice after;
-    /* Of list_names(). */
-    struct codec_list names;
-    /* Of the row before, and of the last one that was added. */
-    const struct meeting *previous;
-    const struct meeting *added;
-};
-
-static void add_row(struct listing *listing, const struct meeting *meetings, size_t count,
-                    struct arena *arena)
+/* The recipient whose name a user of the proxy has; NULL if there is none. */
+static const struct slice *find_address(const struct affected_tally *tally,
+                                        const struct meeting *meeting)
 {
-    struct rpc_affected_list *list = listing->list;
-    char place[PLACE_SIZE];
-    const struct slice *address = bsearch(&meetings->person, listing->names.items,
-                                          listing->names.count, sizeof *address, compare_names);
-    const bool is_recipient = affected_list_is_web(meetings->list) && address != NULL;
-    if (listing->previous == NULL || !slice_equal(listing->previous->person, meetings->person)) {
-        list->people++;
-        list->recipients += is_recipient;
-    }
-    listing->previous = meetings;
-    if (listing->row_max == 0 || list->next.size > 0 ||
-        slice_compare(place_of(meetings, place), listing->after) <= 0) {
-        return;
-    }
-    if (list->rows.count == listing->row_max) {
-        list->next = arena_copy(arena, place_of(listing->added, place));
-        return;
-    }
-    struct rpc_affected_row row = row_of(meetings, count, arena);
-    row.recipient = is_recipient;
-    if (is_recipient && slice_has(*address, "@")) {
-        row.address = arena_copy(arena, *address);
-    }
-    list->rows.items[list->rows.count++] = row;
-    listing->added = meetings;
+    return affected_list_is_web(meeting->list)
+               ? bsearch(&meeting->person, tally->names.items, tally->names.count,
+                         sizeof(struct slice), compare_names)
+               : NULL;
 }
 
-static void begin_lists(const struct rpc_affected_query *asked, struct codec_list names,
-                        struct arena *arena, struct listing listings[AFFECTED_LIST_COUNT],
-                        union list_of_rpc_affected_list *out)
-{
-    struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
-    for (size_t i = 0; i < AFFECTED_LIST_COUNT; i++) {
-        lists[i].list = slice_of(affected_list_name((enum affected_list)i));
-        const size_t page_max =
-            i == AFFECTED_COPIES ? RPC_AFFECTED_COPIES_MAX : RPC_AFFECTED_ROWS_MAX;
-        const size_t row_max = asked->list.size == 0                     ? RPC_AFFECTED_ROWS_FIRST
-                               : slice_equal(asked->list, lists[i].list) ? page_max
-                                                                         : 0;
-        listings[i] = (struct listing){
-            .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};
-        lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
-    }
-    *out = (union list_of_rpc_affected_list){.items = lists,
-                                             .count = AFFECTED_FAMILIAR + (size_t)asked->familiar};
-}
-
-static void make_room_for_all(const struct meeting *meetings, size_t count, struct arena *arena,
-                              struct listing listings[AFFECTED_LIST_COUNT])
-{
-    for (size_t i = 0; i < count; i++) {
-        listings[meetings[i].list].row_max++;
-    }
-    for (size_t i = 0; i < AFFECTED_LIST_COUNT; i++) {
-        listings[i].list->rows.items =
-            arena_alloc(arena, listings[i].row_max, sizeof(struct rpc_affected_row));
-    }
-}
-
-void affected_tally_lists(struct affected_tally *tally, const struct rpc_affected_query *asked,
-                          enum affected_list last, struct arena *arena, struct rpc_affected *out)
+void affected_tally_sort(struct affected_tally *tally, const struct rpc_affected_query *asked,
+                         enum affected_list last, struct rpc_affected *out)
 {
     struct meeting *meetings = meetings_of(tally);
     const size_t count = count_of(tally) > 0 ? fold_wrappers(meetings, count_of(tally), last) : 0;
-    struct listing listings[AFFECTED_LIST_COUNT];
-    begin_lists(asked, list_names(tally, count), arena, listings, &out->lists);
-    out->lists.count = (size_t)last + 1;
-    if (tally->lists_all) {
-        make_room_for_all(meetings, count, arena, listings);
-    }
+    tally->names = list_names(tally, count);
     if (count > 0) {
         count_totals(meetings, count, out);
         qsort(meetings, count, sizeof *meetings, compare_meetings);
     }
-    for (size_t first = 0, end = 0; first < count; first = end) {
-        while (end < count && compare_rows(&meetings[first], &meetings[end]) == 0) {
+    for (size_t which = 0, at = 0; which < AFFECTED_LIST_COUNT; which++) {
+        struct rpc_affected_list *list = &tally->lists[which];
+        list->list = slice_of(affected_list_name((enum affected_list)which));
+        for (struct slice previous = {0}; at < count && meetings[at].list == which; at++) {
+            if (!slice_equal(meetings[at].person, previous)) {
+                list->people++;
+                list->recipients += find_address(tally, &meetings[at]) != NULL;
+            }
+            previous = meetings[at].person;
+        }
+        tally->starts[which + 1] = at;
+    }
+    const struct rpc_affected_list *pictures = &tally->lists[AFFECTED_PICTURES];
+    tally->list_count = (size_t)last + 1;
+    tally->shows_pictures =
+        pictures->people > 0 && (asked->pictures || slice_equal(asked->list, pictures->list));
+}
+
+/* ---- A page ---- */
+
+/* The list's first meeting that has a person, and a place behind `after`. */
+static size_t find_first(const struct affected_tally *tally, size_t which, struct slice after)
+{
+    char place[PLACE_SIZE];
+    size_t low = tally->starts[which];
+    for (size_t high = tally->starts[which + 1]; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        const struct meeting *meeting = &meetings_of(tally)[middle];
+        if (meeting->person.size == 0 || slice_compare(place_of(meeting, place), after) <= 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+static size_t count_rows_max(const struct affected_tally *tally, size_t which, struct slice asked)
+{
+    if (tally->lists_all) {
+        return tally->starts[which + 1] - tally->starts[which];
+    }
+    if (asked.size == 0) {
+        return RPC_AFFECTED_ROWS_FIRST;
+    }
+    if (!slice_equal(asked, tally->lists[which].list)) {
+        return 0;
+    }
+    return which == AFFECTED_COPIES ? RPC_AFFECTED_COPIES_MAX : RPC_AFFECTED_ROWS_MAX;
+}
+
+static struct rpc_affected_list make_list(const struct affected_tally *tally, size_t which,
+                                          const struct rpc_affected_query *asked,
+                                          struct arena *arena)
+{
+    const struct meeting *meetings = meetings_of(tally);
+    const size_t row_max = count_rows_max(tally, which, asked->list);
+    const size_t list_end = tally->starts[which + 1];
+    struct rpc_affected_list list = tally->lists[which];
+    char place[PLACE_SIZE];
+    size_t end = find_first(tally, which, asked->after);
+    list.rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
+    for (size_t first = end; first < list_end && list.rows.count < row_max; first = end) {
+        while (end < list_end && compare_rows(&meetings[first], &meetings[end]) == 0) {
             end++;
         }
-        if (meetings[first].person.size > 0) {
-            add_row(&listings[meetings[first].list], &meetings[first], end - first, arena);
+        const struct slice *address = find_address(tally, &meetings[first]);
+        struct rpc_affected_row row = row_of(&meetings[first], end - first, arena);
+        row.recipient = address != NULL;
+        if (address != NULL && slice_has(*address, "@")) {
+            row.address = arena_copy(arena, *address);
+        }
+        list.rows.items[list.rows.count++] = row;
+    }
+    if (list.rows.count > 0 && end < list_end) {
+        list.next = arena_copy(arena, place_of(&meetings[end - 1], place));
+    }
+    return list;
+}
+
+union list_of_rpc_affected_list affected_tally_lists(const struct affected_tally *tally,
+                                                     const struct rpc_affected_query *asked,
+                                                     struct arena *arena)
+{
+    union list_of_rpc_affected_list lists = {
+        .items = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof(struct rpc_affected_list))};
+    for (size_t which = 0; which < AFFECTED_LIST_COUNT; which++) {
+        if (which < tally->list_count || (which == AFFECTED_PICTURES && tally->shows_pictures)) {
+            lists.items[lists.count++] = make_list(tally, which, asked, arena);
         }
     }
-    const struct rpc_affected_list pictures = *listings[AFFECTED_PICTURES].list;
-    if (pictures.people > 0 && (asked->pictures || slice_equal(asked->list, pictures.list))) {
-        out->lists.items[out->lists.count++] = pictures;
-    }
+    return lists;
 }
 
 void affected_tally_release(struct affected_tally *tally)
 {
+    buffer_release(&tally->own_messages);
     buffer_release(&tally->meetings);
     arena_release(&tally->texts);
+    *tally = (struct affected_tally){0};
 }

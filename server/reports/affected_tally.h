@@ -42,10 +42,18 @@ struct affected_tally {
     bool lists_all;
     /* A meeting was left out, for the limit or for lack of memory. */
     bool is_full;
+    /* For the list of copies: what affected_cautions.h needs to know of the messages. */
+    struct buffer own_messages;
 
     /* Private. */
     struct buffer meetings;
     struct arena texts;
+    /* Once it is sorted: the lists of an answer, without rows, and where the meetings of each list begin. */
+    struct rpc_affected_list lists[AFFECTED_LIST_COUNT];
+    size_t list_count;
+    bool shows_pictures;
+    size_t starts[AFFECTED_LIST_COUNT + 1];
+    struct codec_list names;
 };
 
 /* The texts are copied. */
@@ -55,10 +63,16 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting);
 bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
                                 struct slice subject);
 
-/* Set the lists up to `last`, the pictures if they are asked for, and the totals, in `arena`. */
-void affected_tally_lists(struct affected_tally *tally, const struct rpc_affected_query *asked,
-                          enum affected_list last, struct arena *arena, struct rpc_affected *out);
+/* After the last addition: keep the lists up to `last`, and the pictures if they are asked for. Sets the totals of `out`. */
+void affected_tally_sort(struct affected_tally *tally, const struct rpc_affected_query *asked,
+                         enum affected_list last, struct rpc_affected *out);
 
+/* The lists of a sorted tally with the rows of one page, in `arena`. It costs what those rows do. */
+union list_of_rpc_affected_list affected_tally_lists(const struct affected_tally *tally,
+                                                     const struct rpc_affected_query *asked,
+                                                     struct arena *arena);
+
+/* The tally is empty afterwards. */
 void affected_tally_release(struct affected_tally *tally);
 
 #endif

@@ -8,6 +8,108 @@
 #include <sys/param.h>
 
 #include "affected_links.h"
+#include "base/clock.h"
+#include "search_select.h"
+
+/* ---- Sifting ---- */
+
+struct sifting {
+    const struct search_plan *plan;
+    const struct visit_sieve *sieve;
+    struct message_finder *finder;
+    /* If this is set, it counts the connections, and they are not visited. */
+    uint64_t *connections;
+    struct selection *selection;
+    uint64_t *kept;
+    size_t read_count;
+};
+
+static void sift_member(void *context, size_t word, uint64_t bit, uint64_t visit)
+{
+    const struct sifting *sifting = context;
+    if (visit == LINK_VISIT_CONNECTION && sifting->connections != NULL) {
+        (*sifting->connections)++;
+    } else if ((sifting->sieve->words[visit % REQUEST_VISIT_END / 64] >> visit % 64 & 1U) != 0) {
+        sifting->kept[word] |= bit;
+    }
+}
+
+static bool read_member(void *context, size_t word, uint64_t bit, uint64_t sequence)
+{
+    struct sifting *sifting = context;
+    struct message_finder *finder = sifting->finder;
+    struct arena arena = {0};
+    (void)word;
+    (void)bit;
+    if (clock_monotonic_ms() >= finder->end_at_ms ||
+        (finder->revision_max > 0 && sifting->read_count++ == finder->revision_max)) {
+        return false;
+    }
+    const struct message_story *story =
+        search_select_read(sifting->selection, sifting->plan, sequence, &arena);
+    if (story != NULL) {
+        sifting->selection->status = finder->visit(finder->context, story);
+    }
+    arena_release(&arena);
+    return !finder->is_full;
+}
+
+static uint64_t cut_of(const struct report *report)
+{
+    return archive_reach_cut_ms(report->reach, ARCHIVE_WEB);
+}
+
+/* The plan's requests from the cut on. False if some were left. Lack of time is no failure. */
+static bool walk_cluster(struct report *report, struct sifting sifting, uint64_t cut_ms)
+{
+    struct search_plan plan = *sifting.plan;
+    struct search_set set;
+    plan.period = period_from(plan.period, cut_ms);
+    plan.counted = (struct slice){0};
+    plan.tallied = NULL;
+    if (sifting.finder->end_at_ms == 0) {
+        sifting.finder->end_at_ms = report->end_at_ms;
+    }
+    if (failed(report->status) || clock_monotonic_ms() >= sifting.finder->end_at_ms) {
+        return false;
+    }
+    archive_reach_cover(report->reach, ARCHIVE_WEB, sifting.plan->period.from_ms,
+                        period_last_ms(plan.period));
+    if (period_is_empty(plan.period) || !search_select_may_find(report->store, &plan)) {
+        return true;
+    }
+    search_select_until(report, &plan, sifting.finder->end_at_ms, &set);
+    sifting.selection = &set.selection;
+    sifting.kept = selection_new_set(&set.selection);
+    const bool is_sifted = selection_numbers(&set.selection, set.messages, REQUEST_NUMBER_VISIT,
+                                             &sifting, sift_member);
+    const bool is_read = selection_each(&set.selection, sifting.kept, &sifting, read_member);
+    report_selection_end(report, &set.selection);
+    if (report->status.code == STATUS_BUSY) {
+        report->status = archive_reach_check(report->reach);
+    }
+    return set.is_exact && is_sifted && is_read;
+}
+
+static bool walk_archive(struct report *report, struct search_plan plan, uint64_t cut_ms,
+                         struct message_finder *finder)
+{
+    if (plan.period.from_ms >= cut_ms) {
+        return true;
+    }
+    plan.period = period_before(plan.period, cut_ms);
+    return affected_walk(report, &plan, finder);
+}
+
+bool link_requests_walk(struct report *report, const struct search_plan *plan,
+                        const struct visit_sieve *sieve, struct message_finder *finder)
+{
+    const uint64_t cut_ms = cut_of(report);
+    const struct sifting sifting = {.plan = plan, .sieve = sieve, .finder = finder};
+    return walk_cluster(report, sifting, cut_ms) && walk_archive(report, *plan, cut_ms, finder);
+}
+
+/* ---- The requests of one link ---- */
 
 struct walked_page {
     struct walked_page *next;
@@ -78,6 +180,55 @@ static bool was_opened(const struct walked_host *host, const struct link_parts *
     return page != NULL;
 }
 
+static void count_archived(struct host_walk *walk, const struct search_plan *plan, uint64_t cut_ms)
+{
+    struct link_requests *requests = walk->requests;
+    const struct walked_host *known = find_walked(requests, walk->link.host);
+    if (known != NULL && !was_opened(known, &walk->link)) {
+        requests->connections += known->connections;
+        requests->is_partial |= known->is_partial;
+        return;
+    }
+    if (known == NULL && requests->walked != NULL) {
+        walk->kept = arena_alloc(&walk->report->arena, 1, sizeof *walk->kept);
+        *walk->kept = (struct walked_host){.next = *requests->walked, .name = walk->link.host};
+        *requests->walked = walk->kept;
+    }
+    const uint64_t connections_before = requests->connections;
+    struct message_finder finder = {
+        .revision_max = requests->archived_max, .context = walk, .visit = visit_request};
+    const bool is_partial = !walk_archive(walk->report, *plan, cut_ms, &finder);
+    requests->is_partial |= is_partial;
+    if (walk->kept != NULL) {
+        walk->kept->connections = requests->connections - connections_before;
+        walk->kept->is_partial = is_partial;
+    }
+}
+
+static void count_in_cluster(struct host_walk *walk, const struct search_plan *plan,
+                             uint64_t cut_ms)
+{
+    struct link_requests *requests = walk->requests;
+    struct message_finder finder = {
+        .revision_max = requests->read_max, .context = walk, .visit = visit_request};
+    struct visit_sieve sieve = {0};
+    struct sifting sifting = {.plan = plan, .sieve = &sieve, .finder = &finder};
+    const uint64_t connections_before = requests->connections;
+    if (walk->link.is_site) {
+        memset(&sieve, UINT8_MAX, sizeof sieve);
+    }
+    visit_sieve_add(&sieve, LINK_VISIT_CONNECTION);
+    visit_sieve_add(&sieve, request_numbers_page(walk->link.path));
+    /* The key of an address may be the client's own, which only the record tells. */
+    if (requests->visit == NULL && walk->host.kind == RECORD_KEY_DOMAIN) {
+        sifting.connections = &requests->connections;
+    }
+    requests->is_partial |= !walk_cluster(walk->report, sifting, cut_ms);
+    if (requests->connections > connections_before) {
+        requests->host = walk->host;
+    }
+}
+
 static void walk_host(struct report *report, const struct search_plan *plan, size_t index,
                       struct search_choice link, struct link_requests *requests)
 {
@@ -92,29 +243,14 @@ static void walk_host(struct report *report, const struct search_plan *plan, siz
     if (!search_choice_is_key(&walk.host)) {
         return;
     }
-    const struct walked_host *known = find_walked(requests, walk.link.host);
-    if (known != NULL && !was_opened(known, &walk.link)) {
-        requests->connections += known->connections;
-        requests->is_partial |= known->is_partial;
-        return;
-    }
-    if (known == NULL && requests->walked != NULL) {
-        walk.kept = arena_alloc(&report->arena, 1, sizeof *walk.kept);
-        *walk.kept = (struct walked_host){.next = *requests->walked, .name = walk.link.host};
-        *requests->walked = walk.kept;
-    }
-    const uint64_t connections_before = requests->connections;
+    const uint64_t cut_ms = cut_of(report);
     struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
     struct search_plan wider = *plan;
-    struct message_finder finder = {
-        .revision_max = requests->read_max, .context = &walk, .visit = visit_request};
     wider.terms.items[index] = (struct search_term){.choices = &walk.host, .count = 1};
     search_plan_add(&wider, (struct search_term){.choices = &web, .count = 1});
-    const bool is_partial = !affected_walk(report, &wider, &finder);
-    requests->is_partial |= is_partial;
-    if (walk.kept != NULL) {
-        walk.kept->connections = requests->connections - connections_before;
-        walk.kept->is_partial = is_partial;
+    count_in_cluster(&walk, &wider, cut_ms);
+    if (plan->period.from_ms < cut_ms) {
+        count_archived(&walk, &wider, cut_ms);
     }
 }
 

@@ -16,6 +16,7 @@
 #include "protocol/delivery.h"
 #include "report_archive.h"
 #include "report_overlap.h"
+#include "request_numbers.h"
 #include "search_select.h"
 
 /* ---- Selections ---- */
@@ -76,6 +77,7 @@ struct selection report_selection_begin(struct report *report, struct arena *are
                                   .until_ms = period_last_ms(period),
                                   .find_beginnings = find_beginnings,
                                   .may_be_misfiled = message_revision_may_be_misfiled,
+                                  .measure = request_numbers_measure,
                                   .has_time = has_time,
                                   .context = report,
                                   .status = report->status};

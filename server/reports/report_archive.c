@@ -417,6 +417,44 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
     return end(report, cut_ms);
 }
 
+/* The overlap is not left out: a document that is deleted from the cluster meanwhile must still be found. */
+void report_archive_sift(struct report *report, struct period period,
+                         const struct search_term *terms, size_t count, bool *may_have)
+{
+    char name[TEXT_SIZE];
+    struct search_plan plan = {.period = period, .terms.count = 1};
+    struct buffer choices = {0};
+    json_t *filters = json_object();
+    json_t *answer = NULL;
+    for (size_t i = 0; i < count; i++) {
+        plan.terms.items[0] = terms[i];
+        (void)snprintf(name, sizeof name, "%zu", i);
+        (void)json_object_set_new(filters, name, filter(search_archive_query(&plan)));
+        buffer_append(&choices, terms[i].choices, terms[i].count * sizeof *terms[i].choices);
+    }
+    plan.terms.items[0] = (struct search_term){
+        .choices = (void *)choices.data, .count = choices.size / sizeof(struct search_choice)};
+    const bool reaches =
+        count > 0 &&
+        period.from_ms < archive_reach_cut_ms(report->reach, search_archive_scope(&plan));
+    struct archive_link *link = reaches ? archive_reach_link(report->reach) : NULL;
+    report->status = archive_reach_check(report->reach);
+    if (link != NULL && json_object_size(filters) == count) {
+        const uint64_t began_ms = clock_monotonic_ms();
+        json_t *body = json_pack("{s:i,s:o,s:O}", "size", 0, "query", search_archive_query(&plan),
+                                 "aggs", filters);
+        (void)archive_reach_note(report->reach, archive_query_send(link, body, &answer));
+        report_exclude_archive_time(report, began_ms);
+    }
+    for (size_t i = 0; i < count; i++) {
+        (void)snprintf(name, sizeof name, "%zu", i);
+        may_have[i] = reaches && (answer == NULL || count_in(results_of(answer), name) > 0);
+    }
+    json_decref(answer);
+    json_decref(filters);
+    buffer_release(&choices);
+}
+
 /* ---- The flow ---- */
 
 static json_t *of_class(const char *class)

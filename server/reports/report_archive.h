@@ -22,6 +22,11 @@
 uint64_t report_archive_count(struct report *report, const struct search_plan *whole,
                               uint64_t reading_ms, struct search_count *out);
 
+/* In one request, set `may_have[i]` if the archive may have a document of the period for the term at this index. It is
+ * true for all if the archive fails. */
+void report_archive_sift(struct report *report, struct period period,
+                         const struct search_term *terms, size_t count, bool *may_have);
+
 /* `plan` is of all directions, and `direction` the key of kind class that the steps count. `out` has
  * its steps, with their times, and the members in `appliances`. */
 uint64_t report_archive_flow(struct report *report, const struct search_plan *plan,

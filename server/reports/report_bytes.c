@@ -8,22 +8,13 @@
 #include "base/clock.h"
 #include "catalogue/search_details.h"
 #include "protocol/note_list.h"
+#include "request_numbers.h"
 
 /* Of the report's time, so much is left for the rows' other numbers. */
 #define RESERVE_MS 1500U
 
 /* A key of protocol/record/message_amount.c. */
 #define LARGE_KEY ">100kb"
-
-static uint64_t read_size(struct slice body)
-{
-    struct arena arena = {0};
-    struct message_record record;
-    const bool is_read =
-        !failed(codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record));
-    arena_release(&arena);
-    return is_read ? record.size : 0;
-}
 
 static bool has_reading_time(void *context)
 {
@@ -37,7 +28,7 @@ struct top_values report_bytes_rank(struct report *report, struct selection *sel
     const struct sum_question sum = {
         .kind = question.kind,
         .filter = question.filter,
-        .weigh = read_size,
+        .number = REQUEST_NUMBER_SIZE,
         .first = report_narrow(selection, question.set, RECORD_KEY_SIZE, slice_of(LARGE_KEY)),
         .limit = REPORT_BYTES_VALUES_MAX};
     uint64_t *unread = selection_new_set(selection);

@@ -1,8 +1,8 @@
 /*
  * The cluster's part of a top list by bandwidth: the bytes of web requests, for each value of a key.
  *
- * Every request must be read for that. Large ones are read first, so that a list for which the time did not suffice
- * still has most bytes. It then has the note `bytes_incomplete`.
+ * Where the summaries have no whole column of the key, as for URLs, the requests are read. Large ones are read first, so
+ * that a list for which the time did not suffice still has most bytes. It then has the note `bytes_incomplete`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -23,6 +23,9 @@ static bool only_excludes(const struct search_terms *terms)
 static struct search_count count_in_cluster(struct report *report, const struct search_plan *plan,
                                             uint64_t reading_ms)
 {
+    if (!failed(report->status) && !search_select_may_find(report->store, plan)) {
+        return (struct search_count){.is_exact = true};
+    }
     struct search_set set;
     const uint64_t end_at_ms = report->end_at_ms;
     const uint64_t reading_end_ms = clock_monotonic_ms() + reading_ms;

@@ -227,6 +227,54 @@ void search_select(struct report *report, const struct search_plan *plan, struct
     }
 }
 
+/* ---- At a glance ---- */
+
+static bool is_narrow(const struct search_term *term)
+{
+    bool narrow = !term->excludes;
+    for (size_t i = 0; i < term->count; i++) {
+        narrow &= !key_row_get(term->choices[i].kind)->is_broad;
+    }
+    return narrow;
+}
+
+/* Add the keys that every message of the plan has, beside those of `first`. A link that is only in mail then has no
+ * record for `class:web`. */
+static void add_required_keys(const struct search_plan *plan, const struct search_term *first,
+                              struct arena *arena, struct record_query *query)
+{
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        struct record_key_list keys = {0};
+        if (term != first && !term->excludes && term->count == 1) {
+            record_question(term->choices->kind, term->choices->text, arena, &keys);
+        }
+        for (size_t k = 0; k < keys.count; k++) {
+            search_query_add_key(query, &keys.items[k]);
+        }
+    }
+}
+
+bool search_select_may_find(struct store *store, const struct search_plan *plan)
+{
+    const struct search_term *term = plan->terms.items;
+    const struct search_term *end = term + plan->terms.count;
+    while (term < end && !is_narrow(term)) {
+        term++;
+    }
+    struct arena arena = {0};
+    bool may = term == end;
+    for (size_t i = 0; !may && i < term->count; i++) {
+        struct record_query query = search_choice_query(&term->choices[i], &arena);
+        add_required_keys(plan, term, &arena, &query);
+        query.since_ms = plan->period.from_ms;
+        query.until_ms = period_last_ms(plan->period);
+        may = selection_may_fit(store, &query);
+    }
+    arena_release(&arena);
+    return may;
+}
+
 /* ---- Parts of a set ---- */
 
 struct filtering {

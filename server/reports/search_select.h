@@ -35,6 +35,10 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
 /* The same with all of the report's time. A set that is not exact is a failure. */
 void search_select(struct report *report, const struct search_plan *plan, struct search_set *out);
 
+/* False if the index shows at a glance that the cluster has nothing for the plan. That takes a twentieth of the time of
+ * a search that finds nothing. */
+bool search_select_may_find(struct store *store, const struct search_plan *plan);
+
 /* A member's message. NULL after a failure, for a record that was deleted meanwhile, and for one of another appliance. */
 const struct message_story *search_select_read(struct selection *selection,
                                                const struct search_plan *plan, uint64_t sequence,

@@ -36,7 +36,8 @@
 /* The files that a deletion has removed are made again after so long. */
 #define REMAKE_MS (10 * MINUTE_MS)
 
-_Static_assert(RECORD_KEY_KIND_END <= SAVED_KIND_END, "each kind has a bit");
+_Static_assert(RECORD_KEY_KIND_END + SELECTION_NUMBER_COUNT <= SAVED_KIND_END,
+               "each kind has a bit");
 
 static const uint64_t *find_counted(struct selection *selection, const char *counted)
 {

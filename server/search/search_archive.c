@@ -155,7 +155,7 @@ static json_t *clause_of(const struct search_term *term, struct result_rules rul
         const struct search_choice *choice = &term->choices[i];
         if (choice->kind == RECORD_KEY_SERIAL && !term->excludes) {
             choices = archive_query_add(choices, of_appliance(choice->text, rules));
-        } else if ((!term->excludes || search_choice_is_key(choice)) &&
+        } else if ((!term->excludes || search_choice_is_decided(choice)) &&
                    !add_value(&values, choice, !term->excludes)) {
             choices = archive_query_add(choices, keys_of(choice, !term->excludes));
         }
@@ -296,7 +296,7 @@ static json_t *add_doubts(json_t *any, const struct search_choice *choice, uint6
 {
     struct arena arena = {0};
     struct record_key_list keys = {0};
-    if (!search_choice_is_key(choice)) {
+    if (!search_choice_is_decided(choice)) {
         return archive_query_add(any, keys_of(choice, true));
     }
     record_question(choice->kind, choice->text, &arena, &keys);

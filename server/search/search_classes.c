@@ -41,6 +41,17 @@ static void add_blocked(struct search_term *term, enum side side)
     }
 }
 
+/* `deleted` and `rewritten` mean only some of the messages that have their key. */
+static struct slice stored_result(struct slice shown)
+{
+    enum message_disposition stored;
+    const bool is_synonym = slice_is(shown, "allowed") || slice_is(shown, "denied") ||
+                            slice_is(shown, "partly delivered");
+    return is_synonym && message_disposition_asked(shown, &stored)
+               ? slice_of(message_disposition_name(stored))
+               : shown;
+}
+
 static void add_choice(struct search_term *term, struct search_choice choice, enum side side,
                        struct arena *arena)
 {
@@ -48,6 +59,8 @@ static void add_choice(struct search_term *term, struct search_choice choice, en
         add_class(term, choice.text, side, arena);
     } else if (choice.kind == RECORD_KEY_DISPOSITION && slice_is(choice.text, "blocked")) {
         add_blocked(term, side);
+    } else if (choice.kind == RECORD_KEY_DISPOSITION) {
+        add(term, choice.kind, stored_result(choice.text));
     } else {
         term->choices[term->count++] = choice;
     }

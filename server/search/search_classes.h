@@ -3,6 +3,7 @@
  *
  *     class:threat      "threat" or "web threat": a request has its class only together with its direction
  *     result:blocked    whatever was dropped, or mail that was rejected
+ *     result:allowed    "delivered", as `denied` is "rejected" and `partly delivered` is "partial"
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -88,7 +88,7 @@ static void apply_keys(struct search_match *match, const struct search_choice *c
         apply_narrow_keys(match, query.narrow[0]);
         return;
     }
-    if (query.key_count > 0 && search_choice_is_key(choice)) {
+    if (query.key_count > 0 && search_choice_is_decided(choice)) {
         selection_copy(selection, match->choice_sure, match->possible);
     } else {
         selection_clear(selection, match->choice_sure);

@@ -35,6 +35,12 @@ bool search_choice_is_key(const struct search_choice *choice)
     return record_key_normalise(choice->kind, choice->text, buffer, &normal);
 }
 
+bool search_choice_is_decided(const struct search_choice *choice)
+{
+    return search_choice_is_key(choice) || (choice->kind == RECORD_KEY_DISPOSITION &&
+                                            slice_is(choice->text, MESSAGE_REJECTED_MAIL));
+}
+
 _Static_assert(RECORD_NARROW_KEY_COUNT == STORE_NARROW_KEY_COUNT &&
                    MESSAGE_ROUTE_LEVEL == STORE_NARROW_KEY_LEVEL,
                "the store follows the keys of record_narrow_keys()");

@@ -115,4 +115,7 @@ struct search_plan search_plan_any_recipient(const struct search_plan *plan);
 /* Whether one key says all that the choice asks for. */
 bool search_choice_is_key(const struct search_choice *choice);
 
+/* Whether its keys together do. */
+bool search_choice_is_decided(const struct search_choice *choice);
+
 #endif

@@ -25,8 +25,9 @@
 #include "search_time.h"
 #include "value_column.h"
 
-/* Part of the stamp: raise it when the file or a summary's content changes its form, or a key's `ranked` does. */
-#define FORMAT 9U
+/* Part of the stamp: raise it when the file or a summary's content changes its form, or a key's `ranked`, or
+ * what a selection measures. */
+#define FORMAT 10U
 
 /* The kind of a summary is that of a key, below this, and its form. */
 #define KEY_KIND_END 64U

@@ -1,7 +1,7 @@
 /*
  * Summaries on disk, so that the first answer after a start need not read records. Each settled segment has one
  * file in the folder `summaries`. As far as there is room, it has the summaries of every kind of key for a few sets,
- * and the columns (value_column.h) from which any other set is summarised.
+ * the columns (value_column.h) from which any other set is summarised, and the records' numbers (selection_sum.c).
  *
  * The files are a cache of this node: nothing syncs them, and no answer depends on them. Each has a stamp of the
  * state that it was made from. One with another stamp or a wrong checksum is not used, and the next sweep removes it.

@@ -328,6 +328,8 @@ static inline uint64_t load_word(const uint8_t *bytes)
 
 struct column_reader {
     const uint64_t *wanted;
+    /* By place; only for a sum. */
+    const uint64_t *weights;
     /* The sections behind the present one. */
     struct part rest;
     struct part parts[COLUMN_PART_COUNT];
@@ -400,8 +402,9 @@ static uint32_t count_bitmap(struct column_reader *reader)
     return (uint32_t)bits_count_both(bitmap, reader->wanted, SEGMENT_WORDS);
 }
 
-/* `places` gets the bit of each record, unless it is NULL. */
-static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left, uint64_t *places)
+/* `places` gets the bit of each record, and `sum` the weights of those that are wanted. Either may be NULL. */
+static inline __attribute__((always_inline)) uint32_t
+count_gaps(struct column_reader *reader, uint32_t left, uint64_t *places, uint64_t *sum)
 {
     const struct part *gaps = &reader->parts[COLUMN_GAPS];
     const unsigned low_bits = low_bits_of(left);
@@ -421,6 +424,9 @@ static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left, u
         at += zeros + 1 + low_bits;
         if (places != NULL) {
             bit_set(places, place % SEGMENT_SIZE);
+        }
+        if (sum != NULL) {
+            *sum += count_place(reader, place) * reader->weights[place % SEGMENT_SIZE];
         }
         total += count_place(reader, place++);
         left--;
@@ -511,7 +517,7 @@ static uint32_t next_value(struct column_reader *reader)
         } else if (count >= BITMAP_COUNT_MIN) {
             total = count_bitmap(reader);
         } else {
-            total = count_gaps(reader, count, NULL);
+            total = count_gaps(reader, count, NULL, NULL);
         }
     }
     return total;
@@ -538,6 +544,50 @@ bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WO
     return end_column(&reader, column, wanted);
 }
 
+/* ---- Summing ---- */
+
+/* Pass the next value, and return the weights of the wanted records that have it. */
+static uint64_t weigh_value(struct column_reader *reader)
+{
+    const uint32_t count = take_number(&reader->parts[COLUMN_COUNTS]);
+    const uint8_t *bitmap = reader->parts[COLUMN_BITMAPS].at;
+    uint64_t sum = 0;
+    if (count == 0 || !take_value(reader)) {
+        reader->has_failed = true;
+    } else if (count == 1) {
+        sum = count_step(reader) > 0 ? reader->weights[reader->stepped_place] : 0;
+    } else if (count < BITMAP_COUNT_MIN) {
+        (void)count_gaps(reader, count, NULL, &sum);
+    } else if (count_bitmap(reader) > 0) {
+        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+            uint64_t bits;
+            memcpy(&bits, bitmap + word * sizeof bits, sizeof bits);
+            for (bits &= reader->wanted[word]; bits != 0;) {
+                sum += reader->weights[word * 64 + bit_take(&bits)];
+            }
+        }
+    }
+    return sum;
+}
+
+bool value_column_sum(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
+                      const uint64_t weights[SEGMENT_SIZE], struct value_filter filter,
+                      struct value_table *table)
+{
+    struct column_reader reader = begin_column(column, wanted);
+    reader.weights = weights;
+    while (next_section(&reader)) {
+        while (!reader.has_failed && size_left(&reader.parts[COLUMN_COUNTS]) > 0) {
+            const uint64_t sum = weigh_value(&reader);
+            const struct slice value = {reader.value, reader.value_size};
+            if (sum > 0 && value_filter_admits(filter, value)) {
+                (void)value_table_add(table, value, sum);
+            }
+        }
+    }
+    return end_column(&reader, column, wanted);
+}
+
 /* ---- Testing ---- */
 
 /* Pass the next value. Mark its places if one is wanted, and the filter admits the value. */
@@ -556,9 +606,9 @@ static void test_value(struct column_reader *reader, struct value_filter filter,
             bit_set(places, reader->stepped_place);
         }
     } else if (count < BITMAP_COUNT_MIN) {
-        if (count_gaps(reader, count, NULL) > 0 && value_filter_admits(filter, value)) {
+        if (count_gaps(reader, count, NULL, NULL) > 0 && value_filter_admits(filter, value)) {
             reader->bit_count = bit_count;
-            (void)count_gaps(reader, count, places);
+            (void)count_gaps(reader, count, places, NULL);
         }
     } else if (count_bitmap(reader) > 0 && value_filter_admits(filter, value)) {
         for (size_t word = 0; word < SEGMENT_WORDS; word++) {

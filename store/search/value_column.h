@@ -87,7 +87,12 @@ size_t value_column_part_end(struct slice section, enum column_part part);
 bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
                         struct value_table *table);
 
-/* The same for any column, but they are appended to a listing. Also false if memory runs out. */
+/* As value_column_tally(), but a record adds its weight instead of 1, and only to the values that the filter admits. */
+bool value_column_sum(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
+                      const uint64_t weights[SEGMENT_SIZE], struct value_filter filter,
+                      struct value_table *table);
+
+/* As value_column_tally() for any column, but they are appended to a listing. Also false if memory runs out. */
 bool value_column_list(const struct summary *column, uint64_t wanted[SEGMENT_WORDS], uint64_t seed,
                        struct buffer *listing);
 

@@ -141,6 +141,28 @@ def check_triage(node: Node, is_known: bool) -> None:
                     expect=EXIT_INCOMPLETE)
 
 
+def check_indicators(node: Node, archive: Archive) -> None:
+    """Unknown indicators cost no request each, and hide neither what only the archive has nor what both have."""
+    def count_requests(count: int) -> int:
+        values = [form.format(i) for i in range(count) for form in (
+            "no{}.example", "x@no{}.example", "https://no{}.example/a", "203.0.113.{}", "{:064x}")]
+        seen = {DIGEST: 1, INFECTED: 2, "infected.example": 2, PARTNER: 3}
+        requests: list[Request] = []
+
+        def note(request: Request) -> Answer:
+            requests.append(request)
+            return archive.front.forward(request)
+        archive.front.fault = note
+        found = json.loads(node.muster("-o", "json", "report", "indicators", "-", secret="\n".join([*values, *seen])))
+        archive.front.fault = archive.front.forward
+        check_equal("the indicators", {one["value"]: (one["messages"], one.get("at_least", False))
+                                       for one in found["indicators"]},
+                    {value: (seen.get(value, 0), False) for value in (*values, *seen)})
+        return len(requests)
+    few, many = count_requests(1), count_requests(60)
+    check(many < few + 100, f"5 unknown indicators took {few} requests, and 300 took {many}")
+
+
 def check_blocks(node: Node, is_known: bool) -> None:
     """Each search finds one group, so only the sender's past decides."""
     blocks = [block for value in (f"sender:{PARTNER} subject:Minutes", f"sender:{STRANGER}") for block in node.call(
@@ -184,6 +206,7 @@ def play(world: World, ports: list[int]) -> None:
     keep(cluster, ("mail",), 3, NOW_MS // 1000)
     check_many_links(node)
     check_campaign(node)
+    check_indicators(node, archive)
     check_burst(cluster, "steady", [False])
     check_archived_malware(cluster)
     check_hang(node, archive)

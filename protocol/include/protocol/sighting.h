@@ -46,9 +46,12 @@ struct sighting_options {
     uint64_t omitted;      /* Bits of enum sighting_omission. */
     struct slice page_url; /* "https://host[:port]" of the web page, for `source_uri`. */
     /* An observable that the cloud asked the relay about, spelt as it was asked. It is listed too, so
-     * the caller must have seen that the sighting names it. */
+     * the caller must see that the sighting names it. */
     struct slice asked_type;
     struct slice asked_value;
+    /* Optional: gets each observable that the sighting names by itself. */
+    void (*on_named)(void *context, const char *type, struct slice value);
+    void *context;
 };
 
 /*

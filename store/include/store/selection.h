@@ -21,6 +21,9 @@ struct sequence_range {
     uint64_t last;
 };
 
+/* So many numbers are saved for each record, beside its keys. They take the highest kinds of SAVED_KIND_END. */
+#define SELECTION_NUMBER_COUNT 2U
+
 struct selection {
     /* The caller sets these, zeroes the rest, and calls selection_begin(). */
     struct store *store;
@@ -39,6 +42,9 @@ struct selection {
     /* Whether a record may yet turn out to be of another message than the one whose time it has. What it
      * replaces is then not cached. NULL: none may. */
     bool (*may_be_misfiled)(const struct record_view *record);
+    /* Set the numbers of a record (struct record_view with only a kind and a body), which begin as 0. It runs inside a
+     * transaction. Saved numbers outlast a restart: see FORMAT in summary_file.c. NULL: none are saved or asked for. */
+    void (*measure)(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT]);
     /* Asked between steps that read many records. NULL: there is no time limit. */
     bool (*has_time)(void *context);
     void *context;
@@ -68,6 +74,10 @@ uint64_t selection_keep_newest(struct selection *selection, size_t count);
 /* Keep the segments that may have a record for one of the queries. The others cost nearly nothing. */
 void selection_keep_fitting(struct selection *selection, const struct record_query *queries,
                             size_t count);
+
+/* False only if no stored record fits the query. It asks the filters and a few entries of the index, and needs no
+ * selection. After a failure it is true, so that the search which follows meets that failure. */
+bool selection_may_fit(struct store *store, const struct record_query *query);
 
 /* An empty set; NULL after a failure. All functions below accept that NULL. */
 uint64_t *selection_new_set(struct selection *selection);
@@ -231,19 +241,26 @@ struct top_question {
 /* Running out of time is no failure here: the list is then not exact. */
 struct top_values selection_top(struct selection *selection, struct top_question question);
 
+/* Called with one member, and one of its numbers. It runs inside a transaction, and must not call the store. */
+typedef void (*selection_number_visit)(void *context, size_t word, uint64_t bit, uint64_t number);
+
+/* Visit the members with their number of this index, the last segment first. False if the time ran out. */
+bool selection_numbers(struct selection *selection, const uint64_t *set, size_t index,
+                       void *context, selection_number_visit visit);
+
 /* For the sum of a number that each record has, by the values of one kind of key. */
 struct sum_question {
     uint64_t kind;
     struct value_filter filter;
-    /* The number in a record's body. It runs inside a transaction, and must not call the store. */
-    uint64_t (*weigh)(struct slice body);
+    /* The index of the number. */
+    size_t number;
     /* The members of `first`, a part of the set, are read before the others. */
     const uint64_t *first;
     size_t limit;
 };
 
-/* The `limit` highest sums, as `count`. It reads each record, and takes it out of `set`. If the time runs out, the rest
- * stays there, and the list is not exact. */
+/* The `limit` highest sums, as `count`. Each record that is added, from columns or by reading it, is taken out of `set`.
+ * If the time runs out, the rest stays there, and the list is not exact. */
 struct top_values selection_sum(struct selection *selection, uint64_t *set,
                                 struct sum_question question);
 

@@ -168,6 +168,24 @@ def test_triage_counts_a_reply_to_any_address_of_the_domain(node: Node) -> None:
         ("bob@larkfield.test", 1), ("cy@larkfield.test", 1)]
 
 
+def test_a_domain_with_much_mail_is_summed_rightly(node: Node) -> None:
+    """The sums of its older mail are kept from turn to turn, and late mail may lie among that."""
+    def told(*records: dict) -> tuple[int, int, list[str]]:
+        found(node, *records)
+        (alert,) = node.call("alert.list")["alerts"]
+        marked = node.call("report.count", {"key": "query", "value": "verdict:lookalike"})["count"]
+        return alert["count"], marked, sorted(alert["people"])
+    ann, eve = "ann@larkfield.test", "eve@larkfield.test"
+    assert told(write(60, "alder.com"), *(mail(3 - i / 100, "x@aider.com") for i in range(80))) == (80, 80, [ann])
+    assert told(mail(1, "x@aider.com")) == (81, 81, [ann])
+    assert told(mail(0.9, "x@aider.com")) == (82, 82, [ann])
+    assert told(mail(2.955, "x@aider.com", eve)) == (83, 83, [ann, eve])
+    assert told(mail(0.8, "x@aider.com")) == (84, 84, [ann, eve])
+    assert told(mail(0.7, "x@aider.com")) == (85, 85, [ann, eve])
+    node.muster("domain", "clear", "aider.com")
+    assert found(node) == []
+
+
 def test_a_flood_hides_no_reply(world: World, node: Node) -> None:
     def notices() -> str:
         return world.muster(node, "notify", "once", "--delay=0", "--alone", f"--state-file={world.directory}/told")[1]

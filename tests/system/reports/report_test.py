@@ -274,6 +274,32 @@ def test_copies_replace_their_message(node: Node) -> None:
         "records.search", {"key": "sender", "value": "bob@copy.example"})["records"]], ["clean"])
 
 
+def test_further_pages_are_cut_from_the_first_answer(node: Node) -> None:
+    """Mail that comes between two pages shows that the second is not worked out again."""
+    def send(first: int, people: list[str]) -> None:
+        node.call("records.submit", {"records": [
+            {"serial": "S", "mid": mid, "revision": FROM_MS, "start_ms": FROM_MS, "last_ms": FROM_MS, "complete": True,
+             "disposition": "delivered", "direction": "incoming", "sender": "eve@bait.example", "recipients": [who],
+             "recipient_count": 1, "outcomes": [{"recipient": who, "disposition": "delivered", "at_ms": FROM_MS}]}
+            for mid, who in enumerate(people, first)]})
+
+    def page(value: str = "from:eve@bait.example", **more: str) -> tuple[int, list[str], str]:
+        received = node.call("report.affected", {"search": {"key": "query", "value": value}, **more})["lists"][0]
+        return received["people"], [row["person"] for row in received["rows"]], received.get("next", "")
+
+    people = [f"p{number:03}@corp.example" for number in range(152)]
+    send(1, people[:150])
+    count, rows, after = page()
+    check_equal("the first page", (count, rows), (150, people[:100]))
+    send(151, people[150:151])
+    check_equal("the second page", page(list="received", after=after), (150, people[100:150], ""))
+    check_equal("that of another search", page("from:@bait.example", list="received", after=after),
+                (151, people[100:151], ""))
+    send(152, people[151:])
+    check_equal("a first page is never old", page()[0], 152)
+    check_equal("nor is what follows it", page(list="received", after=after), (152, people[100:], ""))
+
+
 def test_a_case_counts_addresses(node: Node) -> None:
     """A case counts an address as `from:` does, each message once, and says that recipients do not count."""
     boss, other, at_ms = "boss@case.example", "bulk@case.example", FROM_MS + 90 * 24 * HOUR_MS

@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "log_files.h"
 #include "log_follow.h"
 #include "log_unpack.h"
 #include "scratch.h"
@@ -495,6 +496,60 @@ static void test_too_many_kept(void **state)
     check_too_many_kept(true);
 }
 
+static size_t stat_count;
+
+__typeof__(log_files_stat) __real_log_files_stat, __wrap_log_files_stat;
+
+bool __wrap_log_files_stat(const struct log_files *files, int folder, const char *name,
+                           struct stat *info)
+{
+    stat_count++;
+    return __real_log_files_stat(files, folder, name, info);
+}
+
+static void check_chunk(struct log_follow *follow, const char *expected)
+{
+    struct slice chunk;
+    CHECK_OK(log_follow_read(follow, &chunk));
+    CHECK_SLICE(chunk, slice_of(expected));
+}
+
+/* Its files are in order, a late file and late lines come at once, and a file costs a few dozen looks, not one at each
+ * other file. */
+static void test_large_folder(void **state)
+{
+    enum { FILES = 800, LATE_AT = 110, GROWN_AT = 410 };
+    (void)state;
+    struct place place;
+    char name[32];
+    char text[32];
+    place_make(&place);
+    for (unsigned i = 0; i < FILES; i++) {
+        const unsigned number = i * 37 % FILES;
+        (void)snprintf(name, sizeof(name), "%u", number);
+        (void)snprintf(text, sizeof(text), "file %u\n", number);
+        write_file(&place, name, slice_of(text), 1000 + number);
+    }
+    struct log_follow *follow = open_folder(&place, false);
+    stat_count = 0;
+    for (unsigned number = 0; number < FILES; number++) {
+        (void)snprintf(name, sizeof(name), "%u", number);
+        (void)snprintf(text, sizeof(text), "file %u\n", number);
+        check_chunk(follow, text);
+        if (number == LATE_AT) {
+            write_file(&place, "late", slice_of("late\n"), 500);
+            check_chunk(follow, "late\n");
+        } else if (number == GROWN_AT) {
+            write_file(&place, name, slice_of("more\n"), 1000 + number);
+            check_chunk(follow, "more\n");
+        }
+    }
+    check_reads(follow, "");
+    CHECK(stat_count < (size_t)FILES * FILES / 10);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -512,6 +567,7 @@ int main(void)
         cmocka_unit_test(test_kept_across_restart),
         cmocka_unit_test(test_two_crashes),
         cmocka_unit_test(test_too_many_kept),
+        cmocka_unit_test(test_large_folder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

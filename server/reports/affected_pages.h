@@ -1,0 +1,58 @@
+/*
+ * The reports of affected people whose further pages a caller may still ask for. On the loop.
+ *
+ * A first page, which has no `after`, is always worked out anew. If one of its lists goes on, the tally is kept, and the
+ * following pages of the same question are cut from it. So they show the store as the first page saw it. A page whose
+ * tally is gone, or that comes to another node, is worked out anew and kept in turn: `after` is a place in the list,
+ * and needs no state.
+ *
+ * Every role that may ask gets the same answer, and each page is a call that is checked and logged by itself.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_AFFECTED_PAGES_H
+#define SERVER_AFFECTED_PAGES_H
+
+#include "affected_tally.h"
+#include "node/chore.h"
+
+/* So many reports are kept, each for so long. A further one displaces the oldest. */
+#define AFFECTED_PAGES_KEPT_MAX 4U
+#define AFFECTED_PAGES_KEPT_MS 60000U
+
+struct kept_report {
+    struct affected_tally tally;
+    /* The answer, apart from its lists. It is set once the report was kept. */
+    bool has_answer;
+    struct rpc_affected answer;
+
+    /* Private. */
+    struct buffer question;
+    /* The list that was asked for; empty for all. */
+    struct slice list;
+    struct arena arena;
+    uint64_t end_at_ms;
+};
+
+struct affected_pages {
+    /* It drops what is too old. */
+    struct chore chore;
+    /* Each may be NULL. */
+    struct kept_report *kept[AFFECTED_PAGES_KEPT_MAX];
+};
+
+void affected_pages_init(struct affected_pages *pages, struct chore_runner *runner);
+void affected_pages_release(struct affected_pages *pages);
+
+/* The report that has this page, or else an empty one. It is the caller's, on any thread. */
+struct kept_report *affected_pages_take(struct affected_pages *pages,
+                                        const struct rpc_affected_query *asked);
+
+/* Takes the report over, with the page that was made of it. */
+void affected_pages_keep(struct affected_pages *pages, struct kept_report *report,
+                         const struct rpc_affected *page);
+
+/* Takes NULL. */
+void affected_pages_destroy(struct kept_report *report);
+
+#endif

@@ -1,0 +1,33 @@
+/*
+ * Reading the numbers from a request's body.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "request_numbers.h"
+
+#include "base/crc32c.h"
+#include "protocol/link_visit.h"
+
+_Static_assert(REQUEST_NUMBER_VISIT < SELECTION_NUMBER_COUNT, "each number is saved");
+
+uint64_t request_numbers_page(struct slice path)
+{
+    return LINK_VISIT_PAGE + crc32c(0, path) % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
+}
+
+void request_numbers_measure(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT])
+{
+    if (record->kind != RECORD_WEB) {
+        return;
+    }
+    struct arena arena = {0};
+    struct message_record body;
+    if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, record->body, &arena, &body))) {
+        const struct link_request request = link_request_of(&body, &arena);
+        out[REQUEST_NUMBER_SIZE] = body.size;
+        out[REQUEST_NUMBER_VISIT] = request.seen == LINK_VISIT_PAGE
+                                        ? request_numbers_page(request.page.path)
+                                        : request.seen;
+    }
+    arena_release(&arena);
+}

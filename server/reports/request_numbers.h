@@ -1,0 +1,26 @@
+/*
+ * The numbers that summaries keep of each web request (store/selection.h), so that reports need not read it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_REQUEST_NUMBERS_H
+#define SERVER_REQUEST_NUMBERS_H
+
+#include "store/selection.h"
+
+enum request_number {
+    REQUEST_NUMBER_SIZE,
+    /* What the proxy saw: an enum link_visit, or from LINK_VISIT_PAGE on, request_numbers_page() of the page's path. */
+    REQUEST_NUMBER_VISIT,
+};
+
+#define REQUEST_VISIT_END (1U << 16U)
+
+/* A hash, at least LINK_VISIT_PAGE and below REQUEST_VISIT_END. */
+uint64_t request_numbers_page(struct slice path);
+
+/* For `measure` of a selection. */
+void request_numbers_measure(const struct record_view *record,
+                             uint64_t out[SELECTION_NUMBER_COUNT]);
+
+#endif
