@@ -495,19 +495,20 @@ static bool has_requests(struct report *report, uint64_t since_ms)
            FAMILIARITY_KNOWN;
 }
 
-/* With `list` empty, the first rows of all lists. */
-static struct rpc_affected find_people(struct walk *walk, struct slice list)
+static struct rpc_affected find_people(struct walk *walk, struct affected_tally *tally)
 {
     struct report *report = walk->report;
     const uint64_t end_at_ms = report->end_at_ms;
     struct rpc_affected affected = {0};
     report->end_at_ms = end_of_step(end_at_ms, 4);
-    const struct rpc_affected_query asked = {.list = list};
+    const struct rpc_affected_query asked = {0};
+    walk->told.kept = tally;
     if (walk->is_told || walk->only.count > 0) {
         affected_people_of_campaign(report, walk->plan, &asked, &walk->told, &affected);
     } else {
-        affected_people(report, walk->plan, &asked, NULL, &affected);
+        affected_people(report, walk->plan, &asked, tally, &affected);
     }
+    walk->told.kept = NULL;
     report->end_at_ms = end_at_ms;
     walk->is_complete = walk->is_complete && affected.complete;
     return affected;
@@ -542,20 +543,10 @@ static struct rpc_campaign_list keep_list(struct walk *walk, const struct rpc_af
                                       .cut = list->next.size > 0 || count < list->rows.count};
 }
 
-/* The list with more rows, if it has them and they can be read in time. */
-static const struct rpc_affected_list *read_on(struct walk *walk,
-                                               const struct rpc_affected_list *list, size_t index)
-{
-    if (list->next.size == 0) {
-        return list;
-    }
-    const struct rpc_affected whole = find_people(walk, list->list);
-    return index < whole.lists.count && !whole.limited ? whole.lists.items + index : list;
-}
-
 static void list_people(struct walk *walk, struct rpc_campaign *campaign)
 {
-    const struct rpc_affected first = find_people(walk, (struct slice){0});
+    struct affected_tally tally = {0};
+    const struct rpc_affected first = find_people(walk, &tally);
     struct rpc_campaign_list *lists =
         arena_alloc(&walk->report->arena, CAMPAIGN_LISTS_MAX, sizeof *lists);
     _Static_assert(AFFECTED_LIST_COUNT <= CAMPAIGN_LISTS_MAX, "a campaign has every list");
@@ -564,10 +555,13 @@ static void list_people(struct walk *walk, struct rpc_campaign *campaign)
         const struct rpc_affected_list *list = first.lists.items + i;
         if (list->people > 0 && i != AFFECTED_FAMILIAR) {
             const bool is_web = affected_list_is_web((enum affected_list)i);
-            lists[campaign->lists.count++] = keep_list(walk, read_on(walk, list, i), is_web);
+            const struct rpc_affected_query longer = {.list = list->list};
+            list = affected_tally_lists(&tally, &longer, &walk->report->arena).items + i;
+            lists[campaign->lists.count++] = keep_list(walk, list, is_web);
             campaign->has_web |= is_web;
         }
     }
+    affected_tally_release(&tally);
 }
 
 void campaign_read(struct report *report, const struct campaign_question *question,

@@ -44,6 +44,7 @@ struct triage {
     struct report *report;
     struct triage_features features;
     struct rpc_triage *out;
+    struct affected_tally *kept;
     struct rpc_triage_member members[TRIAGE_MEMBERS_MAX];
     struct rpc_triage_guess guesses[TRIAGE_GUESSES_MAX];
     struct record_observable observables[TRIAGE_OBSERVABLES_MAX];
@@ -208,8 +209,10 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     struct report *report = triage->report;
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
-    struct affected_campaign campaign = {
-        .link_memory = features->link_memory, .context = triage, .on_member = on_member};
+    struct affected_campaign campaign = {.link_memory = features->link_memory,
+                                         .context = triage,
+                                         .on_member = on_member,
+                                         .kept = triage->kept};
     const struct rpc_affected_query page = {
         .list = asked->list, .after = asked->after, .pictures = asked->pictures};
     struct rpc_affected people = {0};
@@ -496,7 +499,8 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
 }
 
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
-                 const struct rpc_own_domains *own, struct rpc_triage *out)
+                 const struct rpc_own_domains *own, struct affected_tally *kept,
+                 struct rpc_triage *out)
 {
     struct triage *triage = arena_alloc(&report->arena, 1, sizeof *triage);
     struct rpc_freshness gaps = {0};
@@ -510,6 +514,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
                                .observables.items = triage->observables};
     triage->report = report;
     triage->out = out;
+    triage->kept = kept;
     triage->features.report = report;
     triage->features.own = own;
     triage->features.senders = asked->senders;

@@ -12,11 +12,14 @@
 
 #include "protocol/own_domains.h"
 #include "protocol/triage.h"
+#include "reports/affected_tally.h"
 #include "reports/report.h"
 
 /* `asked` has at least one mail, and the answer borrows from it. A failure becomes the report's;
- * lack of time is none, but an incomplete answer. Its `guesses` have space for TRIAGE_GUESSES_MAX. */
+ * lack of time is none, but an incomplete answer. Its `guesses` have space for TRIAGE_GUESSES_MAX. `kept` is as for
+ * affected_people(). */
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
-                 const struct rpc_own_domains *own, struct rpc_triage *out);
+                 const struct rpc_own_domains *own, struct affected_tally *kept,
+                 struct rpc_triage *out);
 
 #endif

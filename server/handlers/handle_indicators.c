@@ -22,6 +22,7 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
+#include "reports/affected_links.h"
 #include "reports/link_requests.h"
 #include "reports/report_archive.h"
 #include "reports/report_read.h"
@@ -166,19 +167,10 @@ static struct status visit_newest(void *context, const struct message_story *sto
 
 static uint64_t find_newest(struct report *report, const struct search_plan *plan)
 {
-    struct newest newest = {.finder = {.store = report->store,
-                                       .reach = report->reach,
-                                       .plan = plan,
-                                       .end_at_ms = report->end_at_ms,
-                                       .context = &newest,
-                                       .visit = visit_newest}};
-    bool is_complete = false;
-    size_t found_count = 0;
-    /* Nearly always the first record answers. */
-    report->status = message_finder_step(&newest.finder, 1, &found_count);
-    if (!failed(report->status) && !newest.finder.is_full && newest.finder.position.sequence != 0) {
-        report->status = message_finder_run(&newest.finder, &is_complete);
-    }
+    struct newest newest = {.finder = {.context = &newest, .visit = visit_newest}};
+    /* A row that was counted gets its time, even if the report's is up. */
+    newest.finder.end_at_ms = MAX(report->end_at_ms, clock_monotonic_ms() + COUNT_READING_MS);
+    (void)affected_walk_briefly(report, plan, &newest.finder);
     return newest.at_ms;
 }
 

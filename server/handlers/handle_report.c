@@ -72,9 +72,10 @@ static struct status run_job(struct read_job *read)
     job->report.status = OK;
     job->report.archived_copies = 0;
     job->view = job->blank;
-    if (job->kept != NULL && job->kept->has_answer) {
-        job->view.affected = job->kept->answer;
-        affected_people_list(&job->report, &job->kept->tally, read->call->in, &job->view.affected);
+    if (job->kept != NULL && job->kept->answer != NULL) {
+        job->view.affected = *(const struct rpc_affected *)job->kept->answer;
+        job->view.affected.lists =
+            affected_people_list(&job->report, &job->kept->tally, read->call->in);
         return job->report.status;
     }
     job->run(job);
@@ -105,7 +106,8 @@ static struct status on_done(struct read_job *read)
     }
     const struct status status = call_reply(read->call, &job->view);
     if (job->kept != NULL) {
-        affected_pages_keep(read->call->daemon->pages, job->kept, &job->view.affected);
+        affected_pages_keep(read->call->daemon->pages, job->kept, &rpc_affected_codec,
+                            &job->view.affected, job->view.affected.lists);
         job->kept = NULL;
     }
     return status;
@@ -244,7 +246,10 @@ struct status handle_report_affected(struct call *call, const struct rpc_affecte
 {
     struct job *job = create_job(call, run_affected);
     job->freshness = &job->view.affected.freshness;
-    job->kept = affected_pages_take(call->daemon->pages, in);
+    struct rpc_affected_query question = *in;
+    question.list = question.after = (struct slice){0};
+    job->kept = affected_pages_take(call->daemon->pages, &rpc_affected_query_codec, &question,
+                                    in->list, in->after);
     struct status status = check_list(in->list);
     if (!failed(status)) {
         status = search_plan_of(&in->search, &job->report.arena, &job->plan);

@@ -20,6 +20,8 @@
 #include "notes/search_notes.h"
 #include "notes/search_refused.h"
 #include "protocol/answer_gaps.h"
+#include "reports/affected_pages.h"
+#include "reports/affected_people.h"
 #include "reports/report_read.h"
 #include "search/reads.h"
 
@@ -33,6 +35,7 @@ struct triage_job {
     struct rpc_own_domains own;
     struct rpc_triage view;
     uint64_t casebook;
+    struct kept_report *kept;
 };
 
 /* A mail that was not found has no campaign whose search would get the note, but it may lie in a gap itself. */
@@ -85,13 +88,21 @@ static struct status run(struct read_job *read)
     struct alert_view alert = {0};
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
+    if (job->kept->answer != NULL) {
+        const struct rpc_affected_query page = {.list = job->asked.list, .after = job->asked.after};
+        job->view = *(const struct rpc_triage *)job->kept->answer;
+        job->view.lists = affected_people_list(&job->report, &job->kept->tally, &page);
+        job->casebook = campaign_kept_find(&job->report, &job->view.message);
+        return job->report.status;
+    }
+    affected_tally_release(&job->kept->tally);
     if (job->asked.alert != 0) {
         const struct status status = report_sorter_load(&job->report, &job->asked, &alert);
         if (failed(status)) {
             return status;
         }
     }
-    triage_mail(&job->report, &job->asked, &job->own, &job->view);
+    triage_mail(&job->report, &job->asked, &job->own, &job->kept->tally, &job->view);
     job->view.comments = job->asked.alert != 0 ? alert_describe_comments(&alert, &job->report.arena)
                                                : list_comments(&job->view, &job->report.arena);
     if (alert_is_unconfirmed(&alert)) {
@@ -112,11 +123,20 @@ static struct status on_done(struct read_job *read)
     if (read->awaits_link_keys) {
         job->view.freshness.reindexing = true;
     }
-    const struct status status = contained_view(read->call, job->casebook, &job->view.contained);
-    if (failed(status)) {
-        return status;
+    struct rpc_triage view = job->view;
+    struct status status = contained_view(read->call, job->casebook, &view.contained);
+    if (!failed(status)) {
+        status = call_reply(read->call, &view);
     }
-    return call_reply(read->call, &job->view);
+    affected_pages_keep(read->call->daemon->pages, job->kept, &rpc_triage_codec, &job->view,
+                        view.lists);
+    job->kept = NULL;
+    return status;
+}
+
+static void release(struct read_job *read)
+{
+    affected_pages_destroy(((struct triage_job *)read)->kept);
 }
 
 static struct status check_query(const struct rpc_triage_query *asked)
@@ -135,12 +155,17 @@ static struct status check_query(const struct rpc_triage_query *asked)
 
 static struct status begin_triage(struct call *call, const struct rpc_own_domains *own)
 {
-    static const struct read_kind kind = {.run = run, .done = on_done, .may_reach = true};
+    static const struct read_kind kind = {
+        .run = run, .done = on_done, .release = release, .may_reach = true};
     struct triage_job *job = reads_create(call, &kind, sizeof *job);
     size_t size = 0;
     report_read_init(&job->report, &job->read);
     job->asked = *(const struct rpc_triage_query *)call->in;
     job->own.domains = own->domains;
+    struct rpc_triage_query question = job->asked;
+    question.list = question.after = (struct slice){0};
+    job->kept = affected_pages_take(call->daemon->pages, &rpc_triage_query_codec, &question,
+                                    job->asked.list, job->asked.after);
     return reads_begin(&job->read,
                        codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size));
 }

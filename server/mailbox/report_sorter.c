@@ -193,7 +193,7 @@ static bool run_triage(struct report_sorter *sorter, const struct rpc_triage_que
         sorter->site->listing = NULL;
     }
     report_email_renew_time(report);
-    triage_mail(report, query, &sorter->site->own, triage);
+    triage_mail(report, query, &sorter->site->own, NULL, triage);
     return triage->found && !failed(report->status);
 }
 

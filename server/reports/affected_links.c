@@ -141,23 +141,43 @@ static bool is_plainly_empty(struct report *report, const struct search_plan *pl
     return true;
 }
 
-bool affected_walk(struct report *report, const struct search_plan *plan,
-                   struct message_finder *finder)
+static bool walk(struct report *report, const struct search_plan *plan,
+                 struct message_finder *finder, bool is_brief)
 {
     bool is_complete = false;
+    size_t found_count = 0;
     finder->store = report->store;
     finder->reach = report->reach;
     finder->plan = plan;
     if (finder->end_at_ms == 0) {
         finder->end_at_ms = report->end_at_ms;
     }
-    if (!failed(report->status) && clock_monotonic_ms() < finder->end_at_ms) {
-        if (finder->position.sequence == 0 && is_plainly_empty(report, plan)) {
-            return true;
-        }
-        report->status = message_finder_run(finder, &is_complete);
+    if (failed(report->status) || clock_monotonic_ms() >= finder->end_at_ms) {
+        return false;
     }
+    if (finder->position.sequence == 0 && is_plainly_empty(report, plan)) {
+        return true;
+    }
+    if (is_brief) {
+        report->status = message_finder_step(finder, 1, &found_count);
+        if (failed(report->status) || finder->is_full || finder->position.sequence == 0) {
+            return !failed(report->status) && !finder->is_full;
+        }
+    }
+    report->status = message_finder_run(finder, &is_complete);
     return is_complete;
+}
+
+bool affected_walk(struct report *report, const struct search_plan *plan,
+                   struct message_finder *finder)
+{
+    return walk(report, plan, finder, false);
+}
+
+bool affected_walk_briefly(struct report *report, const struct search_plan *plan,
+                           struct message_finder *finder)
+{
+    return walk(report, plan, finder, true);
 }
 
 struct probing {

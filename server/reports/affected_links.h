@@ -102,6 +102,10 @@ struct period affected_memory_before(uint64_t at_ms);
 bool affected_walk(struct report *report, const struct search_plan *plan,
                    struct message_finder *finder);
 
+/* The same for a walk that nearly always ends at its first message, so that no others are fetched. */
+bool affected_walk_briefly(struct report *report, const struct search_plan *plan,
+                           struct message_finder *finder);
+
 /* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out, or the archive may lack it. */
 enum familiarity affected_probe(struct report *report, const struct search_plan *plan);
 

@@ -6,6 +6,7 @@
 #include "affected_pages.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/alloc.h"
 #include "base/clock.h"
@@ -47,42 +48,34 @@ void affected_pages_release(struct affected_pages *pages)
 }
 
 /* An answer with all lists has only some of them: never the copies, for example. */
-static bool has_list(const struct kept_report *report, const struct rpc_affected_query *asked)
+static bool has_list(const struct kept_report *report, struct slice list)
 {
-    if (report->list.size > 0 || asked->list.size == 0) {
-        return slice_equal(report->list, asked->list);
-    }
-    bool found = false;
-    for (size_t i = 0; i < report->answer.lists.count; i++) {
-        found |= slice_equal(report->answer.lists.items[i].list, asked->list);
-    }
-    return found;
+    return slice_equal(report->list, list) ||
+           (report->list.size == 0 && affected_tally_has_list(&report->tally, list));
 }
 
-struct kept_report *affected_pages_take(struct affected_pages *pages,
-                                        const struct rpc_affected_query *asked)
+struct kept_report *affected_pages_take(struct affected_pages *pages, const struct codec *codec,
+                                        const void *question, struct slice list, struct slice after)
 {
     struct kept_report *report = alloc_zeroed(1, sizeof *report);
-    struct rpc_affected_query question = *asked;
-    question.list = question.after = (struct slice){0};
-    report->list = arena_copy(&report->arena, asked->list);
-    /* Without a question, the report is not kept. */
-    if (!failed(
-            codec_encode(&rpc_affected_query_codec, CODEC_NAMES, &question, &report->question))) {
+    report->codec = codec;
+    report->list = arena_copy(&report->arena, list);
+    /* A report without its question has expired from the start. */
+    if (!failed(codec_encode(codec, CODEC_NAMES, question, &report->question))) {
         report->end_at_ms = clock_monotonic_ms() + AFFECTED_PAGES_KEPT_MS;
     }
     drop_expired(&pages->chore, clock_monotonic_ms());
     for (size_t i = 0; i < AFFECTED_PAGES_KEPT_MAX; i++) {
         struct kept_report *kept = pages->kept[i];
-        if (kept == NULL ||
+        if (kept == NULL || kept->codec != codec ||
             !slice_equal(buffer_slice(&kept->question), buffer_slice(&report->question))) {
             continue;
         }
-        if (asked->after.size == 0) {
+        if (after.size == 0) {
             /* No page may be older than the first. */
             pages->kept[i] = NULL;
             affected_pages_destroy(kept);
-        } else if (has_list(kept, asked)) {
+        } else if (has_list(kept, list)) {
             pages->kept[i] = NULL;
             affected_pages_destroy(report);
             return kept;
@@ -91,27 +84,20 @@ struct kept_report *affected_pages_take(struct affected_pages *pages,
     return report;
 }
 
-/* False if no list goes on, or memory runs out. */
-static bool keep_answer(struct kept_report *report, const struct rpc_affected *page)
-{
-    struct rpc_affected_list *lists = arena_alloc(&report->arena, page->lists.count, sizeof *lists);
-    bool goes_on = false;
-    size_t size = 0;
-    for (size_t i = 0; i < page->lists.count; i++) {
-        lists[i].list = page->lists.items[i].list;
-        goes_on |= page->lists.items[i].next.size > 0;
-    }
-    report->answer = *page;
-    report->answer.lists.items = lists;
-    report->has_answer =
-        goes_on && !failed(codec_keep(&rpc_affected_codec, &report->answer, &report->arena, &size));
-    return report->has_answer;
-}
-
 void affected_pages_keep(struct affected_pages *pages, struct kept_report *report,
-                         const struct rpc_affected *page)
+                         const struct codec *codec, const void *answer,
+                         union list_of_rpc_affected_list lists)
 {
-    if (!report->has_answer && !keep_answer(report, page)) {
+    bool is_kept = report->answer != NULL;
+    for (size_t i = 0; report->answer == NULL && i < lists.count; i++) {
+        if (lists.items[i].next.size > 0) {
+            size_t size = 0;
+            report->answer =
+                memcpy(arena_alloc(&report->arena, 1, codec->size), answer, codec->size);
+            is_kept = !failed(codec_keep(codec, report->answer, &report->arena, &size));
+        }
+    }
+    if (!is_kept) {
         affected_pages_destroy(report);
         return;
     }

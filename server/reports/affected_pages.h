@@ -1,5 +1,5 @@
 /*
- * The reports of affected people whose further pages a caller may still ask for. On the loop.
+ * The reports of affected people, and the triages, whose further pages a caller may still ask for. On the loop.
  *
  * A first page, which has no `after`, is always worked out anew. If one of its lists goes on, the tally is kept, and the
  * following pages of the same question are cut from it. So they show the store as the first page saw it. A page whose
@@ -22,11 +22,11 @@
 
 struct kept_report {
     struct affected_tally tally;
-    /* The answer, apart from its lists. It is set once the report was kept. */
-    bool has_answer;
-    struct rpc_affected answer;
+    /* The first answer, a struct of the method's result. NULL until the report was kept. */
+    void *answer;
 
     /* Private. */
+    const struct codec *codec;
     struct buffer question;
     /* The list that was asked for; empty for all. */
     struct slice list;
@@ -44,13 +44,16 @@ struct affected_pages {
 void affected_pages_init(struct affected_pages *pages, struct chore_runner *runner);
 void affected_pages_release(struct affected_pages *pages);
 
-/* The report that has this page, or else an empty one. It is the caller's, on any thread. */
-struct kept_report *affected_pages_take(struct affected_pages *pages,
-                                        const struct rpc_affected_query *asked);
+/* The report that has the page with this `list` and `after`, or else an empty one. It is the caller's, on any thread.
+ * `question` has the call's other parameters. */
+struct kept_report *affected_pages_take(struct affected_pages *pages, const struct codec *codec,
+                                        const void *question, struct slice list,
+                                        struct slice after);
 
-/* Takes the report over, with the page that was made of it. */
+/* Takes the report over, with the answer that was made of it, and that answer's lists. */
 void affected_pages_keep(struct affected_pages *pages, struct kept_report *report,
-                         const struct rpc_affected *page);
+                         const struct codec *codec, const void *answer,
+                         union list_of_rpc_affected_list lists);
 
 /* Takes NULL. */
 void affected_pages_destroy(struct kept_report *report);

@@ -701,7 +701,7 @@ static void walk_requests(struct gathering *gathering)
     visit_sieve_add(&gathering->pages, LINK_VISIT_CONNECTION);
     for (size_t i = 0; i < gathering->urls.count; i++) {
         struct affected_link *url = &gathering->urls.items[i];
-        visit_sieve_add(&gathering->pages, request_numbers_page(url->parts.path));
+        visit_sieve_add(&gathering->pages, request_numbers_page(&url->parts));
         if (is_looked_up(gathering, url)) {
             walk_link(gathering, url, RECORD_KEY_URL, visit_click);
         }
@@ -772,11 +772,14 @@ static void list_links(const struct gathering *gathering, const struct affected_
     }
 }
 
-void affected_people_list(struct report *report, struct affected_tally *tally,
-                          const struct rpc_affected_query *asked, struct rpc_affected *out)
+union list_of_rpc_affected_list affected_people_list(struct report *report,
+                                                     struct affected_tally *tally,
+                                                     const struct rpc_affected_query *asked)
 {
-    out->lists = affected_tally_lists(tally, asked, &report->arena);
-    affected_cautions_set(report, &tally->own_messages, out->lists);
+    const union list_of_rpc_affected_list lists =
+        affected_tally_lists(tally, asked, &report->arena);
+    affected_cautions_set(report, &tally->own_messages, lists);
+    return lists;
 }
 
 static void make_answer(struct gathering *gathering, const struct rpc_affected_query *asked,
@@ -801,7 +804,7 @@ static void make_answer(struct gathering *gathering, const struct rpc_affected_q
         out->links.count = RPC_AFFECTED_LINKS_MAX;
     }
     affected_tally_sort(gathering->tally, asked, last, out);
-    affected_people_list(gathering->report, gathering->tally, asked, out);
+    out->lists = affected_people_list(gathering->report, gathering->tally, asked);
     const bool shows_held = asked->list.size == 0 ||
                             slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_HELD)));
     if (gathering->has_aged_holds && shows_held) {
@@ -905,7 +908,7 @@ void affected_people_of_campaign(struct report *report, const struct search_plan
                                   .given = campaign,
                                   .takes_requests =
                                       campaign->is_search && !asks_for_words(&plan->terms),
-                                  .tally = &tally,
+                                  .tally = campaign->kept != NULL ? campaign->kept : &tally,
                                   .urls = campaign->urls,
                                   .hosts = campaign->hosts,
                                   .addresses = campaign->addresses};

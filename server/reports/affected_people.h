@@ -43,9 +43,10 @@ bool affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct affected_tally *kept,
                      struct rpc_affected *out);
 
-/* Set the lists of `out` to a page of such a tally. */
-void affected_people_list(struct report *report, struct affected_tally *tally,
-                          const struct rpc_affected_query *asked, struct rpc_affected *out);
+/* The lists of a page of such a tally. */
+union list_of_rpc_affected_list affected_people_list(struct report *report,
+                                                     struct affected_tally *tally,
+                                                     const struct rpc_affected_query *asked);
 
 struct affected_campaign {
     /* Those of the reported mail, which are judged already. The members' are added. */
@@ -64,6 +65,8 @@ struct affected_campaign {
     bool is_search;
     /* Each list has all its rows, however many. */
     bool lists_all;
+    /* As for affected_people(). */
+    struct affected_tally *kept;
 
     void *context;
     /* For each message that the plan finds; false if that may only quote the bait. It may be NULL. */

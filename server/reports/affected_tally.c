@@ -339,6 +339,20 @@ static struct rpc_affected_list make_list(const struct affected_tally *tally, si
     return list;
 }
 
+static bool is_shown(const struct affected_tally *tally, size_t which)
+{
+    return which < tally->list_count || (which == AFFECTED_PICTURES && tally->shows_pictures);
+}
+
+bool affected_tally_has_list(const struct affected_tally *tally, struct slice name)
+{
+    bool found = false;
+    for (size_t which = 0; which < AFFECTED_LIST_COUNT; which++) {
+        found |= is_shown(tally, which) && slice_equal(tally->lists[which].list, name);
+    }
+    return found;
+}
+
 union list_of_rpc_affected_list affected_tally_lists(const struct affected_tally *tally,
                                                      const struct rpc_affected_query *asked,
                                                      struct arena *arena)
@@ -346,7 +360,7 @@ union list_of_rpc_affected_list affected_tally_lists(const struct affected_tally
     union list_of_rpc_affected_list lists = {
         .items = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof(struct rpc_affected_list))};
     for (size_t which = 0; which < AFFECTED_LIST_COUNT; which++) {
-        if (which < tally->list_count || (which == AFFECTED_PICTURES && tally->shows_pictures)) {
+        if (is_shown(tally, which)) {
             lists.items[lists.count++] = make_list(tally, which, asked, arena);
         }
     }

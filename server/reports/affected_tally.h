@@ -67,6 +67,8 @@ bool affected_tally_has_subject(const struct affected_tally *tally, struct slice
 void affected_tally_sort(struct affected_tally *tally, const struct rpc_affected_query *asked,
                          enum affected_list last, struct rpc_affected *out);
 
+bool affected_tally_has_list(const struct affected_tally *tally, struct slice name);
+
 /* The lists of a sorted tally with the rows of one page, in `arena`. It costs what those rows do. */
 union list_of_rpc_affected_list affected_tally_lists(const struct affected_tally *tally,
                                                      const struct rpc_affected_query *asked,

@@ -218,7 +218,7 @@ static void count_in_cluster(struct host_walk *walk, const struct search_plan *p
         memset(&sieve, UINT8_MAX, sizeof sieve);
     }
     visit_sieve_add(&sieve, LINK_VISIT_CONNECTION);
-    visit_sieve_add(&sieve, request_numbers_page(walk->link.path));
+    visit_sieve_add(&sieve, request_numbers_page(&walk->link));
     /* The key of an address may be the client's own, which only the record tells. */
     if (requests->visit == NULL && walk->host.kind == RECORD_KEY_DOMAIN) {
         sifting.connections = &requests->connections;

@@ -39,7 +39,8 @@ struct message_sample message_sample_take(struct report *report, struct search_p
 {
     struct sampling sampling = {
         .arena = &report->arena, .finder = {.context = &sampling, .visit = visit}, .test = test};
-    (void)affected_walk(report, &plan, &sampling.finder);
+    (void)(test.fits == NULL ? affected_walk_briefly : affected_walk)(report, &plan,
+                                                                      &sampling.finder);
     return sampling.sample;
 }
 

@@ -6,13 +6,13 @@
 #include "request_numbers.h"
 
 #include "base/crc32c.h"
-#include "protocol/link_visit.h"
 
 _Static_assert(REQUEST_NUMBER_VISIT < SELECTION_NUMBER_COUNT, "each number is saved");
 
-uint64_t request_numbers_page(struct slice path)
+uint64_t request_numbers_page(const struct link_parts *page)
 {
-    return LINK_VISIT_PAGE + crc32c(0, path) % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
+    const uint32_t hash = crc32c(crc32c(0, page->host), page->path);
+    return LINK_VISIT_PAGE + hash % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
 }
 
 void request_numbers_measure(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT])
@@ -25,9 +25,8 @@ void request_numbers_measure(const struct record_view *record, uint64_t out[SELE
     if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, record->body, &arena, &body))) {
         const struct link_request request = link_request_of(&body, &arena);
         out[REQUEST_NUMBER_SIZE] = body.size;
-        out[REQUEST_NUMBER_VISIT] = request.seen == LINK_VISIT_PAGE
-                                        ? request_numbers_page(request.page.path)
-                                        : request.seen;
+        out[REQUEST_NUMBER_VISIT] =
+            request.seen == LINK_VISIT_PAGE ? request_numbers_page(&request.page) : request.seen;
     }
     arena_release(&arena);
 }

@@ -6,18 +6,19 @@
 #ifndef SERVER_REQUEST_NUMBERS_H
 #define SERVER_REQUEST_NUMBERS_H
 
+#include "protocol/link_visit.h"
 #include "store/selection.h"
 
 enum request_number {
     REQUEST_NUMBER_SIZE,
-    /* What the proxy saw: an enum link_visit, or from LINK_VISIT_PAGE on, request_numbers_page() of the page's path. */
+    /* What the proxy saw: an enum link_visit, or from LINK_VISIT_PAGE on, request_numbers_page() of the page. */
     REQUEST_NUMBER_VISIT,
 };
 
 #define REQUEST_VISIT_END (1U << 16U)
 
-/* A hash, at least LINK_VISIT_PAGE and below REQUEST_VISIT_END. */
-uint64_t request_numbers_page(struct slice path);
+/* A hash of the host and the path, at least LINK_VISIT_PAGE and below REQUEST_VISIT_END. */
+uint64_t request_numbers_page(const struct link_parts *page);
 
 /* For `measure` of a selection. */
 void request_numbers_measure(const struct record_view *record,
