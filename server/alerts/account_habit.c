@@ -166,27 +166,37 @@ static void find_peak(struct tally *tally)
     }
 }
 
+static struct status add_records(const struct tally *tally, struct codec_list page, uint64_t after,
+                                 struct arena *arena, struct buffer *out)
+{
+    const struct record_view *views = page.items;
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        const uint64_t identity =
+            (uint64_t)crc32c(0, views[i].serial) << 32U | crc32c(0, views[i].id);
+        struct sent sent = {views[i].observed_at_ms, identity, views[i].sequence, 1};
+        if (!views[i].fits || sent.sequence <= after || sent.sequence > tally->through) {
+            continue;
+        }
+        if (tally->counts_recipients) {
+            struct message_record record = {0};
+            status =
+                codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, arena, &record);
+            sent.weight = failed(status) ? 0 : count_recipients(record, arena);
+        }
+        buffer_append(out, &sent, sizeof sent);
+    }
+    return status;
+}
+
 static struct status read_page(struct tally *tally, struct record_position *position)
 {
     struct arena arena = {0};
     struct codec_list page = {0};
     struct status status =
         store_find_newest(tally->store, &arena, &tally->query, PAGE_COUNT, &page, position);
-    const struct record_view *views = page.items;
-    for (size_t i = 0; !failed(status) && i < page.count; i++) {
-        const uint64_t identity =
-            (uint64_t)crc32c(0, views[i].serial) << 32U | crc32c(0, views[i].id);
-        struct sent sent = {views[i].observed_at_ms, identity, views[i].sequence, 1};
-        if (!views[i].fits || views[i].sequence > tally->through) {
-            continue;
-        }
-        if (tally->counts_recipients) {
-            struct message_record record = {0};
-            status =
-                codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, &arena, &record);
-            sent.weight = failed(status) ? 0 : count_recipients(record, &arena);
-        }
-        buffer_append(&tally->sent, &sent, sizeof sent);
+    if (!failed(status)) {
+        status = add_records(tally, page, 0, &arena, &tally->sent);
     }
     arena_release(&arena);
     return status;
@@ -209,6 +219,102 @@ static struct status count_period(struct tally *tally, uint64_t since_ms, uint64
              count_of(tally) < SENT_MAX);
     return status;
 }
+
+/* ---- The window around the new messages ---- */
+
+static void release_window(struct account_window *window)
+{
+    buffer_release(&window->name);
+    buffer_release(&window->sent);
+    *window = (struct account_window){0};
+}
+
+void account_memory_release(struct account_memory *memory)
+{
+    for (size_t i = 0; i < ACCOUNT_WINDOWS_MAX; i++) {
+        release_window(&memory->windows[i]);
+    }
+}
+
+/* NULL if the account has none. */
+static struct account_window *find_window(struct account_memory *memory,
+                                          struct search_choice account)
+{
+    for (size_t i = 0; i < ACCOUNT_WINDOWS_MAX; i++) {
+        struct account_window *window = &memory->windows[i];
+        if (window->kind == account.kind &&
+            slice_equal(buffer_slice(&window->name), account.text)) {
+            return window;
+        }
+    }
+    return NULL;
+}
+
+/* The last stored come first, in pages that grow. So few older records are fetched. */
+static struct status read_new(const struct tally *tally, struct account_window *window)
+{
+    struct record_query query = tally->query;
+    struct status status = OK;
+    query.since_ms = window->period.from_ms;
+    query.until_ms = period_last_ms(window->period);
+    query.before_sequence = tally->through + 1;
+    for (size_t count = SAMPLE_COUNT;
+         !failed(status) && query.before_sequence > window->through + 1;
+         count = number_min(2 * count, PAGE_COUNT)) {
+        struct arena arena = {0};
+        struct codec_list page = {0};
+        status = store_find(tally->store, &arena, &query, count, &page, &query.before_sequence);
+        if (!failed(status)) {
+            status = add_records(tally, page, window->through, &arena, &window->sent);
+        }
+        arena_release(&arena);
+    }
+    return status;
+}
+
+/* Make the window hold the period, with each message's recipients as its weight. A window that is read anew reaches
+ * further, so that it serves the next ten minutes. */
+static struct status fill_window(struct tally *tally, struct period period,
+                                 struct account_window *window)
+{
+    struct status status;
+    tally->counts_recipients = true;
+    if (window->through != 0 && window->through <= tally->through &&
+        window->period.from_ms <= period.from_ms && period.until_ms <= window->period.until_ms) {
+        status = read_new(tally, window);
+    } else {
+        window->period = (struct period){period.from_ms, period.until_ms + WINDOW_MS};
+        window->habits[0] = window->habits[1] = 0;
+        status = count_period(tally, period.from_ms, period_last_ms(window->period), SIZE_MAX);
+        buffer_clear(&window->sent);
+        buffer_append(&window->sent, tally->sent.data, tally->sent.size);
+    }
+    window->through = failed(status) ? 0 : tally->through;
+    return status;
+}
+
+static void count_window(struct tally *tally, const struct account_window *window,
+                         struct period period)
+{
+    const struct sent *all = (const struct sent *)(const void *)window->sent.data;
+    tally->peak = 0;
+    buffer_clear(&tally->sent);
+    for (size_t i = 0; i < window->sent.size / sizeof *all; i++) {
+        struct sent sent = all[i];
+        sent.weight = tally->counts_recipients ? sent.weight : 1;
+        if (period_has(period, sent.at_ms)) {
+            buffer_append(&tally->sent, &sent, sizeof sent);
+        }
+    }
+    find_peak(tally);
+}
+
+static struct period period_around(const struct account_activity *activity)
+{
+    return period_through(activity->first_ms - WINDOW_MS, activity->last_ms + WINDOW_MS);
+}
+
+/* ---- Judging ---- */
 
 static struct status add_key(struct record_query *query, struct search_choice choice,
                              struct arena *arena)
@@ -300,21 +406,21 @@ static struct status choose_subject(struct store *store, const struct sent *burs
     return status;
 }
 
-static struct status judge(struct tally *tally, struct account_activity *activity,
-                           struct arena *arena, bool *is_unusual)
+static struct status judge(struct tally *tally, struct account_window *window,
+                           struct account_activity *activity, struct arena *arena, bool *is_unusual)
 {
-    struct status status = count_period(tally, activity->first_ms - WINDOW_MS,
-                                        activity->last_ms + WINDOW_MS, SIZE_MAX);
-    if (failed(status) || tally->peak < burst_min(tally)) {
-        return status;
+    size_t *known_habit = &window->habits[tally->counts_recipients];
+    count_window(tally, window, period_around(activity));
+    if (tally->peak < burst_min(tally) || tally->peak <= *known_habit * ACCOUNT_HABIT_FACTOR) {
+        return OK;
     }
     const struct sent *sent = (const struct sent *)(const void *)tally->sent.data;
     const size_t usual_min = (tally->peak + ACCOUNT_HABIT_FACTOR - 1) / ACCOUNT_HABIT_FACTOR;
     activity->first_ms = sent[tally->burst_at].at_ms;
     activity->last_ms = sent[count_of(tally) - 1].at_ms;
     activity->count = count_of(tally) - tally->burst_at;
-    status = choose_subject(tally->store, &sent[tally->burst_at], activity->count, arena,
-                            &activity->subject);
+    struct status status = choose_subject(tally->store, &sent[tally->burst_at], activity->count,
+                                          arena, &activity->subject);
     if (failed(status)) {
         return status;
     }
@@ -323,6 +429,7 @@ static struct status judge(struct tally *tally, struct account_activity *activit
     if (!failed(status) && tally->peak < usual_min) {
         count_in_archive(tally, activity->account, habit);
     }
+    *known_habit = failed(status) ? 0 : tally->peak;
     const bool may_have_habit = archive_reach_lacks(tally->reach, ARCHIVE_MAIL, habit);
     activity->lacks_history =
         may_have_habit || habit.from_ms < tally->reach->deleted_before_ms[ARCHIVE_MAIL];
@@ -331,13 +438,39 @@ static struct status judge(struct tally *tally, struct account_activity *activit
     return status;
 }
 
-struct status account_judge(struct store *store, struct archive_reach *reach, uint64_t through,
-                            struct account_activity *activity, struct arena *arena,
-                            bool *is_unusual)
+static struct status judge_both(struct tally *tally, struct account_memory *memory,
+                                struct account_activity *activity, struct arena *arena,
+                                bool *is_unusual)
+{
+    const struct account_activity added = *activity;
+    struct account_window fresh = {.kind = added.account.kind};
+    struct account_window *window = find_window(memory, added.account);
+    window = window != NULL ? window : &fresh;
+    struct status status = fill_window(tally, period_around(&added), window);
+    for (unsigned pass = 0; pass < 2 && !failed(status) && !*is_unusual; pass++) {
+        *activity = added;
+        tally->counts_recipients = pass == 1;
+        status = judge(tally, window, activity, arena, is_unusual);
+    }
+    if (fresh.sent.size >= ACCOUNT_BURST_MIN * sizeof(struct sent)) {
+        window = &memory->windows[memory->next++ % ACCOUNT_WINDOWS_MAX];
+        release_window(window);
+        *window = fresh;
+        buffer_append(&window->name, added.account.text.data, added.account.text.size);
+    } else {
+        release_window(&fresh);
+    }
+    return status;
+}
+
+struct status account_judge(struct account_source source, struct account_activity *activity,
+                            struct arena *arena, bool *is_unusual)
 {
     struct arena scratch = {0};
-    struct tally tally = {
-        .store = store, .reach = reach, .through = through, .query.kind = RECORD_MESSAGE};
+    struct tally tally = {.store = source.store,
+                          .reach = source.reach,
+                          .through = source.through,
+                          .query.kind = RECORD_MESSAGE};
     const struct search_choice class = {RECORD_KEY_CLASS, slice_of(class_of(activity->account))};
     *is_unusual = false;
     struct status status = add_key(&tally.query, activity->account, &scratch);
@@ -346,13 +479,7 @@ struct status account_judge(struct store *store, struct archive_reach *reach, ui
     }
     if (!failed(status) && tally.query.key_count == 2 &&
         activity->first_ms > HABIT_MS + WINDOW_MS) {
-        const struct account_activity added = *activity;
-        status = judge(&tally, activity, arena, is_unusual);
-        if (!failed(status) && !*is_unusual) {
-            *activity = added;
-            tally.counts_recipients = true;
-            status = judge(&tally, activity, arena, is_unusual);
-        }
+        status = judge_both(&tally, source.memory, activity, arena, is_unusual);
     }
     buffer_release(&tally.sent);
     arena_release(&scratch);

@@ -3,7 +3,7 @@
  *
  * An account is the name that logged in by SMTP AUTH, or else the envelope sender of outgoing mail. Its habit
  * is its busiest ten minutes in the five weeks before, so a monthly newsletter is within its own. The last
- * twelve hours are left out, or a burst would become its own habit. Nothing is kept: the habit is read from
+ * twelve hours are left out, or a burst would become its own habit. Nothing is stored: the habit is read from
  * the records, and only for an account that has sent ACCOUNT_BURST_MIN messages in ten minutes. The archive is
  * asked only if the cluster's records do not explain the burst.
  *
@@ -47,6 +47,37 @@ struct account_activity {
     bool lacks_history;
 };
 
+/* What was read of an account that is in a burst, so that the next look reads only its new records. */
+struct account_window {
+    enum record_key_kind kind;
+    struct buffer name;
+    /* It has the records of this period, up to this sequence. */
+    struct period period;
+    uint64_t through;
+    struct buffer sent;
+    /* The habit of messages, and that of recipients, is at least this. */
+    size_t habits[2];
+};
+
+/* Further accounts take the places in turn. */
+#define ACCOUNT_WINDOWS_MAX 16U
+
+/* Begins as zero. The caller releases it whenever records were deleted, or another node may have led. */
+struct account_memory {
+    struct account_window windows[ACCOUNT_WINDOWS_MAX];
+    size_t next;
+};
+
+void account_memory_release(struct account_memory *memory);
+
+/* What an account is judged by: the records up to the sequence `through`. */
+struct account_source {
+    struct store *store;
+    struct archive_reach *reach;
+    uint64_t through;
+    struct account_memory *memory;
+};
+
 /* False if the message is not of an own account. The text lies in `arena`. */
 bool account_of(const struct message_record *message, struct arena *arena,
                 struct search_choice *out);
@@ -56,10 +87,10 @@ void account_print(struct search_choice account, struct buffer *out);
 
 void account_activity_add(struct account_activity *activity, const struct message_record *message);
 
-/* Judge new messages by the records up to the sequence `through`. If they are part of an unusual burst,
+/* Judge new messages. If they are part of an unusual burst,
  * the times, the count and the subject of `activity` become those of all its messages. The subject lies in `arena`. */
-MUST_USE struct status account_judge(struct store *store, struct archive_reach *reach,
-                                     uint64_t through, struct account_activity *activity,
-                                     struct arena *arena, bool *is_unusual);
+MUST_USE struct status account_judge(struct account_source source,
+                                     struct account_activity *activity, struct arena *arena,
+                                     bool *is_unusual);
 
 #endif

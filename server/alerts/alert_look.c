@@ -515,8 +515,9 @@ static struct status judge_account(struct looker *looker, struct account_activit
     bool is_unusual = false;
     finding.only_adds = alert_find_growing(looker->alerts, &finding, look->now_ms) != NULL;
     if (!finding.only_adds) {
-        status = account_judge(look->store, &look->reach, look->through, activity, &look->arena,
-                               &is_unusual);
+        const struct account_source source = {look->store, &look->reach, look->through,
+                                              look->accounts};
+        status = account_judge(source, activity, &look->arena, &is_unusual);
     }
     if (!failed(status) && (finding.only_adds || is_unusual)) {
         finding.first_ms = activity->first_ms;

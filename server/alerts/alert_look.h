@@ -7,6 +7,7 @@
 #ifndef SERVER_ALERT_LOOK_H
 #define SERVER_ALERT_LOOK_H
 
+#include "account_habit.h"
 #include "archive/archive_reach.h"
 #include "case_watches.h"
 #include "domain_look.h"
@@ -31,6 +32,7 @@ struct alert_look {
     struct store *store;
     struct archive_reach reach;
     struct alert_watches *watches;
+    struct account_memory *accounts;
     /* NULL below LOOKALIKE_LEVEL. */
     struct domain_look *domains;
     /* Wall clock. */

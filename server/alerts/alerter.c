@@ -24,6 +24,17 @@ static bool is_current(const struct alerter *alerter, const struct daemon *daemo
     return alerter->term == daemon->event.term && alerter->mark == mark;
 }
 
+/* The mail of an import that was undone is no part of a burst. */
+static void forget_deleted(struct alerter *alerter)
+{
+    struct export_view export = {0};
+    if (failed(store_export(alerter->chore.daemon->store, &alerter->chore.arena, &export)) ||
+        alerter->deleted != export.last_sequence - export.retained) {
+        account_memory_release(&alerter->accounts);
+    }
+    alerter->deleted = export.last_sequence - export.retained;
+}
+
 static struct status begin_look(struct chore *chore, uint64_t now_ms)
 {
     struct alerter *alerter = chore->owner;
@@ -33,6 +44,9 @@ static struct status begin_look(struct chore *chore, uint64_t now_ms)
     if (failed(store_alert_counters(daemon->store, &counters)) ||
         failed(store_level(daemon->store, &level))) {
         return OK;
+    }
+    if (alerter->term != daemon->event.term) {
+        account_memory_release(&alerter->accounts);
     }
     if (!is_current(alerter, daemon, counters.mark)) {
         alerter->term = daemon->event.term;
@@ -49,8 +63,10 @@ static struct status begin_look(struct chore *chore, uint64_t now_ms)
         alerter->watches.version = store_watched_version(daemon->store);
         alerter->watches.is_read = false;
     }
+    forget_deleted(alerter);
     alerter->look = (struct alert_look){.store = daemon->store,
                                         .watches = &alerter->watches,
+                                        .accounts = &alerter->accounts,
                                         .now_ms = clock_now_ms(),
                                         .level = level,
                                         .through = alerter->position,

@@ -49,6 +49,9 @@ struct alerter {
     struct alert_look look;
     struct alert_watches watches;
     struct domain_look domains;
+    struct account_memory accounts;
+    /* So many records had been deleted at the last look. */
+    uint64_t deleted;
 
     /* In this term, and with this mark, the records up to `position` have no findings. */
     uint64_t term;

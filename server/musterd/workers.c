@@ -121,6 +121,7 @@ static void free_chores(struct daemon *daemon)
     mover_release(&life_of(daemon)->mover);
     order_runner_release(&life_of(daemon)->order_runner);
     alert_watches_release(&life_of(daemon)->alerter.watches);
+    account_memory_release(&life_of(daemon)->alerter.accounts);
     domain_look_release(&life_of(daemon)->alerter.domains);
     lookalike_recorder_release(&life_of(daemon)->lookalike_recorder);
 }

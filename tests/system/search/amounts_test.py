@@ -150,6 +150,20 @@ def test_an_account_is_judged_by_its_recipients(node: Node) -> None:
     wait_for("Bob's 200th recipient", lambda: "bob@corp.test" in str(node.call("alert.list")["alerts"]))
 
 
+def test_a_burst_adds_up_over_several_looks(node: Node) -> None:
+    """The habit is 10 messages, so the 31st is too many. Each look reads only the messages that are new."""
+    def alerts_after(minutes: float, mids: range) -> list[int]:
+        feed(node, *(at(minutes, *arrives(mid, 1, sender="ann@corp.test", table="out"), *delivers(mid), ends(mid))
+                     for mid in mids))
+        wait_for("all mail was looked at", lambda: not node.call("alert.list").get("waiting"))
+        return [one["count"] for one in node.call("alert.list").get("alerts", [])]
+    assert alerts_after(-9000, range(1, 11)) == []
+    assert alerts_after(0, range(100, 121)) == []
+    assert alerts_after(1, range(121, 129)) == []
+    assert alerts_after(2, range(129, 130)) == []
+    assert alerts_after(3, range(130, 131)) == [31]
+
+
 def test_following_a_search(node: Node) -> None:
     def follow(*more: str) -> list[dict]:
         return [json.loads(line) for line in node.muster("records", "follow", "--no-wait", *more).splitlines()]
