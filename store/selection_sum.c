@@ -62,36 +62,45 @@ static uint64_t measure_row(const struct selection *selection, const struct reco
     return numbers[index];
 }
 
+struct numbering {
+    size_t index;
+    void *context;
+    selection_number_visit visit;
+};
+
+static void visit_segment(const struct selection *selection, struct txn *txn, const uint64_t *set,
+                          size_t segment, struct numbering asked)
+{
+    struct summary saved = {.first = selection->segments[segment].first,
+                            .kind = selection_numbers_kind(asked.index)};
+    const size_t first = segment * SEGMENT_WORDS;
+    read_saved(selection, txn, set + first, &saved);
+    for (size_t place = 0; place < SEGMENT_SIZE; place++) {
+        const size_t word = first + place / 64;
+        const uint64_t bit = UINT64_C(1) << place % 64;
+        struct record_row row;
+        if ((set[word] & saved.cover[place / 64] & bit) != 0) {
+            asked.visit(asked.context, word, bit, saved_number(&saved, place));
+        } else if ((set[word] & bit) != 0 && record_row_get(txn, saved.first + place, &row)) {
+            asked.visit(asked.context, word, bit, measure_row(selection, &row, asked.index));
+        }
+    }
+    buffer_release(&saved.content);
+}
+
 bool selection_numbers(struct selection *selection, const uint64_t *set, size_t index,
                        void *context, selection_number_visit visit)
 {
     for (size_t i = selection->segment_count; i-- > 0 && !failed(selection->status);) {
-        const uint64_t *wanted = set + i * SEGMENT_WORDS;
         struct selection_read read;
-        if (bits_are_empty(wanted, SEGMENT_WORDS)) {
+        if (bits_are_empty(set + i * SEGMENT_WORDS, SEGMENT_WORDS)) {
             continue;
         }
         if (!selection_has_time(selection) || !selection_read_begin(selection, &read)) {
             return false;
         }
-        struct summary saved = {.first = selection->segments[i].first,
-                                .kind = selection_numbers_kind(index)};
-        read_saved(selection, &read.txn, wanted, &saved);
-        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-            for (uint64_t left = wanted[word]; left != 0;) {
-                const size_t place = word * 64 + bit_take(&left);
-                const uint64_t bit = UINT64_C(1) << place % 64;
-                struct record_row row;
-                if ((saved.cover[word] & bit) != 0) {
-                    visit(context, i * SEGMENT_WORDS + word, bit, saved_number(&saved, place));
-                } else if (record_row_get(&read.txn, saved.first + place, &row)) {
-                    visit(context, i * SEGMENT_WORDS + word, bit,
-                          measure_row(selection, &row, index));
-                }
-            }
-        }
+        visit_segment(selection, &read.txn, set, i, (struct numbering){index, context, visit});
         selection_read_end(selection, &read);
-        buffer_release(&saved.content);
     }
     return !failed(selection->status);
 }

@@ -129,6 +129,16 @@ static void begin_batch(struct indicator_job *job, struct indicator_list list)
     }
 }
 
+/* Before each entry. False after a failure. */
+static bool enter_batch(struct indicator_job *job, struct indicator_list list)
+{
+    if (job->batch_left == 0 && reaches_archive(job)) {
+        begin_batch(job, list);
+    }
+    job->batch_left -= job->batch_left > 0;
+    return !failed(job->report.status);
+}
+
 /* The kind of its first key, or 0 if it may be known. The cluster is asked about all times, because a note tells of
  * earlier mail that was released in the period. */
 static enum record_key_kind kind_if_unknown(const struct indicator_job *job,
@@ -295,13 +305,9 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
     const uint64_t pause_at_ms = clock_monotonic_ms() + PART_MS;
     do {
         struct indicator_entry entry;
-        if (job->batch_left == 0 && reaches_archive(job)) {
-            begin_batch(job, *list);
-        }
-        if (failed(report->status)) {
+        if (!enter_batch(job, *list)) {
             return;
         }
-        job->batch_left -= job->batch_left > 0;
         const struct status status = indicator_list_next(list, &report->arena, &entry);
         if (failed(status)) {
             report->status = status.code == STATUS_NOT_FOUND ? OK : status;

@@ -249,6 +249,23 @@ static const struct slice *find_address(const struct affected_tally *tally,
                : NULL;
 }
 
+/* The lists before this one have been counted. */
+static void count_people(struct affected_tally *tally, size_t which, size_t count)
+{
+    const struct meeting *meetings = meetings_of(tally);
+    struct rpc_affected_list *list = &tally->lists[which];
+    size_t at = tally->starts[which];
+    list->list = slice_of(affected_list_name((enum affected_list)which));
+    for (struct slice previous = {0}; at < count && meetings[at].list == which; at++) {
+        if (!slice_equal(meetings[at].person, previous)) {
+            list->people++;
+            list->recipients += find_address(tally, &meetings[at]) != NULL;
+        }
+        previous = meetings[at].person;
+    }
+    tally->starts[which + 1] = at;
+}
+
 void affected_tally_sort(struct affected_tally *tally, const struct rpc_affected_query *asked,
                          enum affected_list last, struct rpc_affected *out)
 {
@@ -259,17 +276,8 @@ void affected_tally_sort(struct affected_tally *tally, const struct rpc_affected
         count_totals(meetings, count, out);
         qsort(meetings, count, sizeof *meetings, compare_meetings);
     }
-    for (size_t which = 0, at = 0; which < AFFECTED_LIST_COUNT; which++) {
-        struct rpc_affected_list *list = &tally->lists[which];
-        list->list = slice_of(affected_list_name((enum affected_list)which));
-        for (struct slice previous = {0}; at < count && meetings[at].list == which; at++) {
-            if (!slice_equal(meetings[at].person, previous)) {
-                list->people++;
-                list->recipients += find_address(tally, &meetings[at]) != NULL;
-            }
-            previous = meetings[at].person;
-        }
-        tally->starts[which + 1] = at;
+    for (size_t which = 0; which < AFFECTED_LIST_COUNT; which++) {
+        count_people(tally, which, count);
     }
     const struct rpc_affected_list *pictures = &tally->lists[AFFECTED_PICTURES];
     tally->list_count = (size_t)last + 1;

@@ -498,6 +498,7 @@ static void test_too_many_kept(void **state)
 
 static size_t stat_count;
 
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
 __typeof__(log_files_stat) __real_log_files_stat, __wrap_log_files_stat;
 
 bool __wrap_log_files_stat(const struct log_files *files, int folder, const char *name,
@@ -506,6 +507,7 @@ bool __wrap_log_files_stat(const struct log_files *files, int folder, const char
     stat_count++;
     return __real_log_files_stat(files, folder, name, info);
 }
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void check_chunk(struct log_follow *follow, const char *expected)
 {
