@@ -255,6 +255,17 @@ static void add_required_keys(const struct search_plan *plan, const struct searc
     }
 }
 
+/* During an upgrade, the sets do not trust such a key either. */
+static bool has_outdated_key(struct store *store, const struct record_query *query)
+{
+    bool found = false;
+    for (size_t i = 0; !found && i < query->key_count; i++) {
+        found =
+            query->older[i].size > 0 && search_match_is_outdated(store_key_level(store), query, i);
+    }
+    return found;
+}
+
 bool search_select_may_find(struct store *store, const struct search_plan *plan)
 {
     const struct search_term *term = plan->terms.items;
@@ -269,7 +280,7 @@ bool search_select_may_find(struct store *store, const struct search_plan *plan)
         add_required_keys(plan, term, &arena, &query);
         query.since_ms = plan->period.from_ms;
         query.until_ms = period_last_ms(plan->period);
-        may = selection_may_fit(store, &query);
+        may = selection_may_fit(store, &query) || has_outdated_key(store, &query);
     }
     arena_release(&arena);
     return may;

@@ -546,8 +546,22 @@ bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WO
 
 /* ---- Summing ---- */
 
-/* Pass the next value, and return the weights of the wanted records that have it. */
-static uint64_t weigh_value(struct column_reader *reader)
+static uint64_t weigh_bitmap(const struct column_reader *reader, const uint8_t *bitmap)
+{
+    uint64_t sum = 0;
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        uint64_t bits;
+        memcpy(&bits, bitmap + word * sizeof bits, sizeof bits);
+        for (bits &= reader->wanted[word]; bits != 0;) {
+            sum += reader->weights[word * 64 + bit_take(&bits)];
+        }
+    }
+    return sum;
+}
+
+/* Pass the next value, and add the weights of the wanted records that have it. */
+static void sum_value(struct column_reader *reader, struct value_filter filter,
+                      struct value_table *table)
 {
     const uint32_t count = take_number(&reader->parts[COLUMN_COUNTS]);
     const uint8_t *bitmap = reader->parts[COLUMN_BITMAPS].at;
@@ -559,15 +573,12 @@ static uint64_t weigh_value(struct column_reader *reader)
     } else if (count < BITMAP_COUNT_MIN) {
         (void)count_gaps(reader, count, NULL, &sum);
     } else if (count_bitmap(reader) > 0) {
-        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-            uint64_t bits;
-            memcpy(&bits, bitmap + word * sizeof bits, sizeof bits);
-            for (bits &= reader->wanted[word]; bits != 0;) {
-                sum += reader->weights[word * 64 + bit_take(&bits)];
-            }
-        }
+        sum = weigh_bitmap(reader, bitmap);
     }
-    return sum;
+    const struct slice value = {reader->value, reader->value_size};
+    if (sum > 0 && value_filter_admits(filter, value)) {
+        (void)value_table_add(table, value, sum);
+    }
 }
 
 bool value_column_sum(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
@@ -578,11 +589,7 @@ bool value_column_sum(const struct summary *column, uint64_t wanted[SEGMENT_WORD
     reader.weights = weights;
     while (next_section(&reader)) {
         while (!reader.has_failed && size_left(&reader.parts[COLUMN_COUNTS]) > 0) {
-            const uint64_t sum = weigh_value(&reader);
-            const struct slice value = {reader.value, reader.value_size};
-            if (sum > 0 && value_filter_admits(filter, value)) {
-                (void)value_table_add(table, value, sum);
-            }
+            sum_value(&reader, filter, table);
         }
     }
     return end_column(&reader, column, wanted);
