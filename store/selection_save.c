@@ -93,7 +93,8 @@ static void read_segment(const struct selection *selection, struct saving *savin
             add_keys(saving, row.keys, place);
         }
         if (exists && selection->measure != NULL) {
-            selection->measure(&(struct record_view){.kind = row.kind, .body = row.body}, numbers);
+            selection->measure(&(struct record_view){.kind = row.kind, .body = row.body},
+                               SELECTION_NUMBER_COUNT, numbers);
             bit_set(saving->measured, place);
         }
         for (size_t i = 0; i < SELECTION_NUMBER_COUNT; i++) {

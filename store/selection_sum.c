@@ -58,7 +58,8 @@ static uint64_t measure_row(const struct selection *selection, const struct reco
                             size_t index)
 {
     uint64_t numbers[SELECTION_NUMBER_COUNT] = {0};
-    selection->measure(&(struct record_view){.kind = row->kind, .body = row->body}, numbers);
+    selection->measure(&(struct record_view){.kind = row->kind, .body = row->body}, index + 1,
+                       numbers);
     return numbers[index];
 }
 

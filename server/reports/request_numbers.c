@@ -15,7 +15,13 @@ uint64_t request_numbers_page(const struct link_parts *page)
     return LINK_VISIT_PAGE + hash % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
 }
 
-void request_numbers_measure(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT])
+static uint64_t visit_of(const struct message_record *record, struct arena *arena)
+{
+    const struct link_request request = link_request_of(record, arena);
+    return request.seen == LINK_VISIT_PAGE ? request_numbers_page(&request.page) : request.seen;
+}
+
+void request_numbers_measure(const struct record_view *record, size_t count, uint64_t *out)
 {
     if (record->kind != RECORD_WEB) {
         return;
@@ -23,10 +29,10 @@ void request_numbers_measure(const struct record_view *record, uint64_t out[SELE
     struct arena arena = {0};
     struct message_record body;
     if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, record->body, &arena, &body))) {
-        const struct link_request request = link_request_of(&body, &arena);
         out[REQUEST_NUMBER_SIZE] = body.size;
-        out[REQUEST_NUMBER_VISIT] =
-            request.seen == LINK_VISIT_PAGE ? request_numbers_page(&request.page) : request.seen;
+        if (count > REQUEST_NUMBER_VISIT) {
+            out[REQUEST_NUMBER_VISIT] = visit_of(&body, &arena);
+        }
     }
     arena_release(&arena);
 }

@@ -9,6 +9,7 @@
 #include "protocol/link_visit.h"
 #include "store/selection.h"
 
+/* The cheapest to read comes first. */
 enum request_number {
     REQUEST_NUMBER_SIZE,
     /* What the proxy saw: an enum link_visit, or from LINK_VISIT_PAGE on, request_numbers_page() of the page. */
@@ -21,7 +22,6 @@ enum request_number {
 uint64_t request_numbers_page(const struct link_parts *page);
 
 /* For `measure` of a selection. */
-void request_numbers_measure(const struct record_view *record,
-                             uint64_t out[SELECTION_NUMBER_COUNT]);
+void request_numbers_measure(const struct record_view *record, size_t count, uint64_t *out);
 
 #endif

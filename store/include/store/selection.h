@@ -42,9 +42,9 @@ struct selection {
     /* Whether a record may yet turn out to be of another message than the one whose time it has. What it
      * replaces is then not cached. NULL: none may. */
     bool (*may_be_misfiled)(const struct record_view *record);
-    /* Set the numbers of a record (struct record_view with only a kind and a body), which begin as 0. It runs inside a
-     * transaction. Saved numbers outlast a restart: see FORMAT in summary_file.c. NULL: none are saved or asked for. */
-    void (*measure)(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT]);
+    /* Set the first `count` numbers of a record (struct record_view with only a kind and a body), which begin as 0. It
+     * runs inside a transaction. Saved numbers outlast a restart: see FORMAT in summary_file.c. NULL: there are none. */
+    void (*measure)(const struct record_view *record, size_t count, uint64_t *out);
     /* Asked between steps that read many records. NULL: there is no time limit. */
     bool (*has_time)(void *context);
     void *context;

@@ -114,10 +114,10 @@ static struct search_plan plan_of(const char *text)
     return plan;
 }
 
-static void measure(const struct record_view *record, uint64_t out[SELECTION_NUMBER_COUNT])
+static void measure(const struct record_view *record, size_t count, uint64_t *out)
 {
     measured_count++;
-    request_numbers_measure(record, out);
+    request_numbers_measure(record, count, out);
 }
 
 static void check_bytes(size_t read_max)
