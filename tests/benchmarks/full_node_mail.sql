@@ -53,6 +53,21 @@ SELECT mid, is_outgoing,
     fate >= 0.25 AND fate < 0.29 AS was_held
 FROM drawn;
 
+-- Once a week, the day's last 302 MIDs are large mailings: a spam to 1,000 people, the copies that 300 of them release,
+-- and a newsletter to 5,000. The spam and its copies are one email, and share an `origin`.
+CREATE OR REPLACE TEMP TABLE today AS
+WITH placed AS (SELECT *, if($has_mailings, mid - ($first_mid + $count - 302), -1) AS place FROM today)
+SELECT * EXCLUDE (place), NULL::BIGINT AS origin FROM placed WHERE place < 0
+UNION ALL BY NAME
+SELECT mid, false AS is_outgoing, if(place = 301, NULL, mid - place) AS origin,
+    TIMESTAMP '$date 23:53:30' + to_seconds(if(place = 301, 320, 0)) AS start,
+    if(place = 301, 'weekly.test', 'offers.test') AS sender_domain, 'news@' || sender_domain AS sender,
+    if(place IN (0, 301), [person(k) FOR k IN range(if(place = 0, 1000, 5000))], [person(3 * place)]) AS recipients,
+    '198.19.0.1' AS ip, true AS has_tls, concat('<$date@', sender_domain, '>') AS message_id,
+    'News of this week' AS subject, 50000 AS size, []::TEXT[] AS urls, if(place = 301, 'clean', 'spam') AS class,
+    if(place = 0, 'quarantined', 'delivered') AS result, false AS was_held
+FROM (SELECT mid, place FROM placed WHERE place >= 0);
+
 CREATE TABLE IF NOT EXISTS mail AS FROM today LIMIT 0;
 DELETE FROM mail WHERE mid >= $first_mid;
 INSERT INTO mail FROM today;
@@ -60,9 +75,22 @@ INSERT INTO mail FROM today;
 CREATE TEMP MACRO delivery(t, m, recipients) AS
     concat(t, 'Message done DCID ', m, ' MID ', m, ' to RID ', range(len(recipients))::TEXT,
            t, 'MID ', m, ' RID ', range(len(recipients))::TEXT, ' Response ''250 Queued as ', hex_of(m), '''');
+-- The last recipient's mailbox is full for three days. The retries are in the first day's log, as if one feed ran on.
+CREATE TEMP MACRO slow_delivery(start, m, last) AS concat(
+    array_to_string([concat(stamp(start), 'Message done DCID ', m, ' MID ', m, ' to RID ',
+                            range(k, least(k + 50, last))::TEXT) FOR k IN range(0, last, 50)], ''),
+    array_to_string([concat(stamp(start + to_hours(k)), 'Delayed: DCID ', m, ' MID ', m, ' to RID ', last,
+                            ' - 4.1.0 - Unknown address error (''452'', [''4.2.2 Mailbox full'']) []')
+                     FOR k IN range(72)], ''),
+    stamp(start + to_hours(72)), 'Message done DCID ', m, ' MID ', m, ' to RID [', last, ']');
+CREATE TEMP MACRO released_copy(t, m, origin, sender, recipients) AS
+    concat(t[2:], 'Start MID ', m, ' ICID 0 (ISQ Released Message)', t, 'ISQ: Reinjected MID ', origin, ' as MID ', m,
+           t, 'MID ', m, ' ICID 0 From: <', sender, '>', t, 'MID ', m, ' ICID 0 RID 0 To: <', recipients[1], '>',
+           delivery(t, m, recipients), t, 'Message finished MID ', m, ' done');
 
 COPY (
-    SELECT concat(
+    SELECT if(origin < mid, released_copy(stamp(start + to_seconds(mid - origin)), m, origin, sender, recipients),
+      concat(
         t[2:], 'New SMTP ICID ', m, ' interface Data (192.0.2.1) address ', ip, ' reverse dns host mx.', sender_domain,
         ' verified yes',
         t, 'ICID ', m, if(is_outgoing, ' RELAY SG RELAYLIST match 10.0.0.25 SBRS rfc1918',
@@ -85,14 +113,17 @@ COPY (
         tm, ' using engine: CASE spam ', if(class = 'spam', 'positive', 'negative'),
         tm, ' antivirus ', if(class = 'threat', 'positive ''Troj/Agent-A''', 'negative'),
         CASE WHEN was_held THEN tm || ' quarantined to "Policy" (content filter:Review)'
+             WHEN origin = mid THEN concat(t, 'ISQ: Tagging MID ', m, ' for quarantine', t, 'ISQ: Quarantined MID ', m)
+             WHEN is_retried THEN slow_delivery(start, m, len(recipients) - 1)
              WHEN result = 'delivered' THEN delivery(t, m, recipients)
              WHEN result = 'dropped'
              THEN concat(t, 'Message aborted MID ', m, ' Dropped by ', if(class = 'spam', 'CASE', 'antivirus'))
              ELSE array_to_string([concat(t, 'Bounced: DCID ', m, ' MID ', m, ' to RID ', k,
                                           ' - 5.1.0 - Unknown address error (''550'', [''No such user''])')
                                    FOR k IN range(len(recipients))], '') END,
-        t, 'Message finished MID ', m, ' done')
-    FROM (SELECT *, stamp(start) AS t, mid::TEXT AS m, t || 'MID ' || m AS tm FROM today)
+        if(is_retried, stamp(start + to_hours(72)), t), 'Message finished MID ', m, ' done'))
+    FROM (SELECT *, stamp(start) AS t, mid::TEXT AS m, t || 'MID ' || m AS tm, len(recipients) > 1000 AS is_retried
+          FROM today)
 ) TO '$arrivals' (FORMAT csv, HEADER false, QUOTE '', ESCAPE '');
 
 COPY (

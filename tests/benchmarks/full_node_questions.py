@@ -8,10 +8,13 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from full_node_site import MESSAGES_A_DAY, Site, date_of
+from full_node_site import MESSAGES_A_DAY, WEEK_DAYS, Site, date_of
 
 PERSON = "nanana.nanana@corp.example"  # The busiest mailbox.
 ROWS = 100
+HOURLY_DAYS_MAX = 2  # The flow of a longer period is by the day.
+SHOWN_MAX = 64  # Related messages. `records show` says if there are more.
+EMAILS = "count(*) - count(origin) + count(DISTINCT origin)"  # A spam and its released copies count once.
 
 
 def any_recipient(pattern: str) -> str:
@@ -65,13 +68,13 @@ def listed(search: str) -> Question:
 
 def flow(search: str) -> Question:
     return Question(f"report flow {search}",
-                    f"SELECT count(*) {source(search)} GROUP BY start::DATE, class ORDER BY start::DATE, class",
+                    f"SELECT {EMAILS} {source(search)} GROUP BY STEP, class ORDER BY STEP, class",
                     "steps", ("clean", "spam", "stopped", "threat"))
 
 
 def top(field: str, search: str = "") -> Question:
     return Question(f"report top {field} {search}",
-                    f"SELECT count(*) AS n, v FROM (SELECT {VALUES.get(field, field)} AS v {source(search)}) "
+                    f"SELECT {EMAILS} AS n, v FROM (SELECT origin, {VALUES.get(field, field)} AS v {source(search)}) "
                     "WHERE v IS NOT NULL GROUP BY v ORDER BY n DESC LIMIT 10", "values", ("messages",))
 
 
@@ -86,8 +89,8 @@ QUESTIONS = [
     top("sender_domain", "tls_in:none"), top("sender_domain", "class:incoming"), top("recipient"),
     top("recipient", "class:spam"), top("recipient_domain", "result:bounced"), top("url"), top("extension"),
     top("word"),
-    Question("report held", f"SELECT count(*), sum(len(recipients)), min(start) {source('result:quarantined')}",
-             "places", ("messages",)),
+    Question("report held", f"SELECT count(*), sum(len(recipients)), min(start) {source('result:quarantined')} "
+             "GROUP BY class = 'spam' ORDER BY 1 DESC", "places", ("messages",)),
 ]
 
 
@@ -108,6 +111,7 @@ def ask(site: Site, question: Question, days: int) -> str:
         _, out, err = site.world.muster(site.node, *question.command.split(), "-o", "json",
                                         f"--since={since}T00:00:00Z", f"--until={until}T00:00:00Z")
     select = question.select.replace("PERIOD", f"start >= '{since}' AND start < '{until}'")
+    select = select.replace("STEP", "date_trunc('hour', start)" if days <= HOURLY_DAYS_MAX else "start::DATE")
     *lines, timer = site.duckdb(f".timer on\n{select};").splitlines()
     elapsed_s, user_s, system_s = map(float, re.findall(r"\d+\.\d+", timer))
     answer = json.loads(out or "{}")
@@ -122,6 +126,30 @@ def questions(site: Site) -> Iterator[str]:
         for question in QUESTIONS:
             if fault := ask(site, question, days):
                 yield f"{question.command}, {days} days: {fault}"
+    yield from mailings(site)
+
+
+def mailings(site: Site) -> Iterator[str]:
+    """The newest large mailings, and the help desk's search at the end of their day."""
+    days = (site.days - 1) // WEEK_DAYS * WEEK_DAYS + 1
+    newsletter, spam = days * MESSAGES_A_DAY, days * MESSAGES_A_DAY - 301
+    for what, words, rows, condition in (
+            ("records show NEWSLETTER", f"records show {newsletter}", "records", f"mid = {newsletter}"),
+            ("records show SPAM", f"records show {spam}", "records", f"origin = {spam}"),
+            ("delivery search PERSON", f"delivery search --to {PERSON} --until {date_of(days)}T00:00:00Z", "messages",
+             f"mid <= {newsletter} AND {CONDITIONS[f'to:{PERSON}']}")):
+        with site.timed(site.node) as figures:
+            _, out, err = site.world.muster(site.node, *words.split(), "-o", "json")
+        answer = json.loads(out or "{}")
+        given = sorted(row.get("record", row)["mid"] for row in answer.get(rows, []))
+        limit = f"LIMIT {max(len(given), 2)}" if answer.get("more") and rows == "messages" else ""  # It gives one page.
+        mids = site.duckdb(f"SELECT mid FROM mail WHERE {condition} ORDER BY mid DESC {limit};")
+        right = sorted(map(int, mids.split()))
+        is_first_part = answer.get("more") and len(set(given) & set(right)) == len(given) == SHOWN_MAX
+        fault = "" if given == right or is_first_part else f"{given} differs from {right} {err}"
+        site.note(what, {**figures, "rows": len(given), "more": answer.get("more"), "fault": fault})
+        if fault:
+            yield f"{what}: {fault}"
 
 
 def overview(site: Site) -> None:

@@ -23,6 +23,7 @@ from testenv.wait import wait_for
 
 FIRST_DAY = datetime.date(2026, 1, 1)
 MESSAGES_A_DAY = 100_000
+WEEK_DAYS = 7  # Its first day ends with large mailings.
 MEMORY_SIZE = 4_000_000_000
 MAIL = string.Template(pathlib.Path(__file__).with_name("full_node_mail.sql").read_text())
 SETTINGS = {"log_level": "notice", "scrub_mib_per_s": 0, "records_max": 1_000_000_000, "heartbeat_ms": 100,
@@ -115,7 +116,8 @@ class Site:
 
     def write_day(self, day: int) -> list[pathlib.Path]:
         logs = {name: self.folder / f"{name}-{day % 2}" for name in ("arrivals", "releases")}
-        self.duckdb(MAIL.substitute(logs, date=date_of(day), count=MESSAGES_A_DAY, first_mid=1 + day * MESSAGES_A_DAY))
+        self.duckdb(MAIL.substitute(logs, date=date_of(day), count=MESSAGES_A_DAY, first_mid=1 + day * MESSAGES_A_DAY,
+                                    has_mailings=day % WEEK_DAYS == 0))
         return list(logs.values())
 
     def fill(self, size: float) -> None:
