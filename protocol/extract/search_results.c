@@ -5,6 +5,7 @@
  */
 #include "protocol/search_results.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -345,6 +346,48 @@ bool search_results_count(const struct search_terms *terms, const struct message
     const bool counts = !apply_recipient_terms(&match, terms, message, &arena) || match.matches;
     arena_release(&arena);
     return counts;
+}
+
+static int compare_texts(const void *left, const void *right)
+{
+    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+}
+
+/* The sorted addresses of the recipients who pass, or of the others. */
+static union codec_texts list_addresses(struct result_match match, bool passes, struct arena *arena)
+{
+    union codec_texts list = {.items =
+                                  arena_alloc(arena, match.recipients.count, sizeof *list.items)};
+    for (size_t i = 0; i < match.recipients.count; i++) {
+        const struct record_key_list keys = match.recipients.items[i].keys;
+        size_t k = 0;
+        while (k < keys.count && keys.items[k].kind != RECORD_KEY_RECIPIENT) {
+            k++;
+        }
+        if (k < keys.count && match.passes[i] == passes) {
+            list.items[list.count++] = keys.items[k].value;
+        }
+    }
+    qsort(list.items, list.count, sizeof *list.items, compare_texts);
+    return list;
+}
+
+union codec_texts search_results_gone_on(const struct message_record *message, struct arena *arena)
+{
+    if (!message_has_disposition(message, MESSAGE_SPLIT) || !leaves_count_to_copies(*message)) {
+        return (union codec_texts){0};
+    }
+    const struct result_match match = begin_match(message, true, arena);
+    const union codec_texts staying = list_addresses(match, true, arena);
+    union codec_texts gone = list_addresses(match, false, arena);
+    size_t count = 0;
+    for (size_t i = 0; i < gone.count; i++) {
+        gone.items[count] = gone.items[i];
+        count += bsearch(&gone.items[i], staying.items, staying.count, sizeof *staying.items,
+                         compare_texts) == NULL;
+    }
+    gone.count = count;
+    return gone;
 }
 
 static bool is_appliance(enum record_key_kind kind)

@@ -14,6 +14,9 @@
 /* For all rows of a list together. */
 #define READING_MS_MAX 2000U
 
+/* A message with so many recipients is read once, and not for each of their rows. */
+#define MAILING_COUNT_MIN 32U
+
 static bool asks_for_rejected_class(const struct search_terms *terms)
 {
     bool found = false;
@@ -38,16 +41,20 @@ struct ranked_people ranked_people_of(const struct search_plan *plan, const stru
                                   .omits_rejected = !asks_for_rejected_class(&plan->terms)};
 }
 
-bool ranked_people_count(const struct ranked_people *people, const struct message_record *message,
-                         struct slice address)
+union codec_texts ranked_people_omitted(const struct ranked_people *people,
+                                        const struct message_record *message, struct arena *arena)
 {
-    struct search_choice choice = {RECORD_KEY_RECIPIENT, address};
-    const struct search_terms terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1};
-    struct arena arena = {0};
-    const union codec_texts rejected = record_rejected_addresses(message, &arena);
-    const bool is_rejected = slices_have(rejected.items, rejected.count, address);
-    arena_release(&arena);
-    return !(people->omits_rejected && is_rejected) && search_results_count(&terms, message);
+    const union codec_texts none = {0};
+    const union codec_texts gone =
+        people->omits_copied ? search_results_gone_on(message, arena) : none;
+    const union codec_texts rejected =
+        people->omits_rejected ? record_rejected_addresses(message, arena) : none;
+    union codec_texts all = {.count = gone.count + rejected.count};
+    all.items = arena_alloc(arena, all.count, sizeof *all.items);
+    for (size_t i = 0; i < all.count; i++) {
+        all.items[i] = i < gone.count ? gone.items[i] : rejected.items[i - gone.count];
+    }
+    return all;
 }
 
 /* ---- Sets ---- */
@@ -92,6 +99,8 @@ void ranked_people_select(struct ranked_people *people, const struct search_plan
     people->selection = selection;
     people->plan = plan;
     people->scratch = selection_new_set(selection);
+    people->omitted =
+        arena_alloc(selection->arena, selection->word_count, sizeof(union codec_texts *));
 }
 
 /* ---- One row ---- */
@@ -103,18 +112,43 @@ struct reading {
     uint64_t began_ms;
 };
 
+static void keep_omitted(struct ranked_people *people, size_t word, size_t place,
+                         union codec_texts omitted)
+{
+    struct arena *arena = people->selection->arena;
+    union codec_texts kept = {.count = omitted.count};
+    kept.items = arena_alloc(arena, omitted.count, sizeof *kept.items);
+    for (size_t i = 0; i < omitted.count; i++) {
+        kept.items[i] = arena_copy(arena, omitted.items[i]);
+    }
+    if (people->omitted[word] == NULL) {
+        people->omitted[word] = arena_alloc(arena, 64, sizeof kept);
+    }
+    people->omitted[word][place] = kept;
+}
+
 static bool read_member(void *context, size_t word, uint64_t bit, uint64_t sequence)
 {
     const struct reading *reading = context;
     struct ranked_people *people = reading->people;
-    struct selection *selection = people->selection;
-    if (people->reading_ms + (clock_monotonic_ms() - reading->began_ms) > READING_MS_MAX) {
-        return false;
-    }
+    const size_t place = (size_t)__builtin_ctzll(bit);
     struct arena arena = {0};
-    const struct message_story *story =
-        search_select_read(selection, people->plan, sequence, &arena);
-    if (story == NULL || !ranked_people_count(people, &story->whole, reading->address)) {
+    union codec_texts omitted = {0};
+    bool is_found = true;
+    if (people->omitted[word] != NULL && people->omitted[word][place].items != NULL) {
+        omitted = people->omitted[word][place];
+    } else if (people->reading_ms + (clock_monotonic_ms() - reading->began_ms) > READING_MS_MAX) {
+        return false;
+    } else {
+        const struct message_story *story =
+            search_select_read(people->selection, people->plan, sequence, &arena);
+        is_found = story != NULL;
+        omitted = is_found ? ranked_people_omitted(people, &story->whole, &arena) : omitted;
+        if (is_found && story->whole.outcomes.count >= MAILING_COUNT_MIN) {
+            keep_omitted(people, word, place, omitted);
+        }
+    }
+    if (!is_found || slices_have(omitted.items, omitted.count, reading->address)) {
         reading->members[word] &= ~bit;
     }
     arena_release(&arena);

@@ -34,6 +34,8 @@ struct ranked_people {
     const uint64_t *keyed;
     const uint64_t *unread;
     uint64_t *scratch;
+    /* For each word of a set, NULL or the omitted addresses of its 64 messages. Only those of large mailings are kept. */
+    union codec_texts **omitted;
 };
 
 /* What a list by this key leaves out. A search for a result says itself whose deliveries count (row_tally.h), and one
@@ -53,8 +55,8 @@ static inline bool ranked_people_differ(const struct ranked_people *people)
 /* Take the messages that do not count for this address out of those that have its key. */
 void ranked_people_narrow(struct ranked_people *people, struct slice address, uint64_t *members);
 
-/* For a message with the key of this address. */
-bool ranked_people_count(const struct ranked_people *people, const struct message_record *message,
-                         struct slice address);
+/* The addresses for which the message does not count. They borrow from it, or lie in `arena`. */
+union codec_texts ranked_people_omitted(const struct ranked_people *people,
+                                        const struct message_record *message, struct arena *arena);
 
 #endif

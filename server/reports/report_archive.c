@@ -750,8 +750,11 @@ struct uncounting {
 static bool is_uncounted(const struct uncounting *uncounting, const struct message_record *message,
                          struct slice value)
 {
-    const struct ranked_people *people = uncounting->ranking->people;
-    const bool counts = !people->omits_copied || ranked_people_count(people, message, value);
+    struct arena arena = {0};
+    const union codec_texts omitted =
+        ranked_people_omitted(uncounting->ranking->people, message, &arena);
+    const bool counts = !slices_have(omitted.items, omitted.count, value);
+    arena_release(&arena);
     return uncounting->seen == NULL ? !counts
                                     : counts && is_further_copy(uncounting->seen, value, message);
 }

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "protocol/record_email.h"
 #include "protocol/record_outcome.h"
@@ -87,16 +88,15 @@ static void add_rows(struct row_tally *tally, const struct message_record *messa
     struct arena arena = {0};
     const union counted_rows rows = row_rule_apply(&tally->rule, message, &arena);
     const struct slice email = message_email_key(message, &tally->values);
-    const bool may_omit = !is_in_set && tally->people.omits_copied &&
-                          (message_has_disposition(message, MESSAGE_SPLIT) ||
-                           message_has_disposition(message, MESSAGE_REJECTED));
+    const union codec_texts omitted =
+        is_in_set ? (union codec_texts){0} : ranked_people_omitted(&tally->people, message, &arena);
     for (size_t i = 0; i < rows.count && !failed(tally->report->status); i++) {
         struct entry entry = {.row = rows.items[i],
                               .email = email,
                               .at_ms = message_arrival_ms(message),
                               .is_in_set = is_in_set};
         if (!value_filter_admits(tally->ranked, entry.row.value) ||
-            (may_omit && !ranked_people_count(&tally->people, message, entry.row.value))) {
+            slices_have(omitted.items, omitted.count, entry.row.value)) {
             continue;
         }
         if (key->has_labels) {

@@ -80,6 +80,9 @@ bool search_results_match(const struct search_terms *terms, const struct message
 /* For a message that matches: false if by rule 4 it does not count for the people whom the terms name. */
 bool search_results_count(const struct search_terms *terms, const struct message_record *message);
 
+/* All addresses for which it is false, normalised. They borrow from the message, or lie in `arena`. */
+union codec_texts search_results_gone_on(const struct message_record *message, struct arena *arena);
+
 /* Whether a message that matches was delivered to the recipients whom the terms name, or else to anybody. */
 bool search_results_is_delivered(const struct search_terms *terms,
                                  const struct message_record *message);

@@ -76,3 +76,17 @@ def test_rejected_addresses_have_no_row(node: Node, feed: Feed) -> None:
                ("recipient", "class:rejected mid:6", {NOBODY: 1}))
     check_equal("shares", [(row["value"], row["threats"], row["total"])
                            for row in top(node, "recipient", "class:threat", limit=2)], [(DIRK, 6, 6), (ANN, 1, 1)])
+
+
+def test_a_large_mailing_counts_for_those_who_have_no_copy(node: Node, feed: Feed) -> None:
+    crowd, released = [f"p{number}x@crowd.example" for number in range(40)], range(0, 40, 3)
+    held = mail(10, crowd, "MID {mid} using engine: CASE spam positive", "ISQ: Quarantined MID {mid}")
+    feed.read("MX1", held + "".join(
+        stamped(START_S + 100 + rid, [f"ISQ: Reinjected MID 10 as MID {100 + rid}",
+                                      f"MID {100 + rid} ICID 0 RID 0 To: <{crowd[rid]}>",
+                                      f"Message done DCID 1 MID {100 + rid} to RID [0]",
+                                      f"Message finished MID {100 + rid} done"]) for rid in released))
+    for text, rids in ("class:spam", range(40)), ("class:spam mid:10", set(range(40)) - set(released)):
+        check_equal(f"a large mailing, {text}",
+                    {row["value"]: row["messages"] for row in top(node, "recipient", text, limit=100)},
+                    {crowd[rid]: 1 for rid in rids})
