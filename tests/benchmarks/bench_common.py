@@ -22,13 +22,17 @@ def say(text):
     print(text, file=sys.stderr, flush=True)
 
 
-def build():
-    subprocess.run([ROOT / "deploy/packages", "bench"], check=True)
+def build_programs(*targets):
     if "MUSTER_BUILD" not in os.environ:
         subprocess.run(["cmake", "--preset", "release"], cwd=ROOT, check=True,
                        stdout=subprocess.DEVNULL)
-        subprocess.run(["cmake", "--build", "build/release", "--target", *TARGETS], cwd=ROOT,
+        subprocess.run(["cmake", "--build", "build/release", "--target", *targets], cwd=ROOT,
                        check=True, stdout=subprocess.DEVNULL)
+
+
+def build():
+    subprocess.run([ROOT / "deploy/packages", "bench"], check=True)
+    build_programs(*TARGETS)
     OUT.mkdir(parents=True, exist_ok=True)
     environment = dict(os.environ, GO111MODULE="off", GOPATH="/usr/share/gocode",
                        GOCACHE=str(OUT / "go-cache"))

@@ -12,7 +12,7 @@ from full_node_site import MESSAGES_A_DAY, WEEK_DAYS, Site, date_of
 
 PERSON = "nanana.nanana@corp.example"  # The busiest mailbox.
 ROWS = 100
-HOURLY_DAYS_MAX = 2  # The flow of a longer period is by the day.
+HOURLY_DAYS_MAX = 3  # The flow of a longer period is by the day.
 SHOWN_MAX = 64  # Related messages. `records show` says if there are more.
 EMAILS = "count(*) - count(origin) + count(DISTINCT origin)"  # A spam and its released copies count once.
 

@@ -8,7 +8,6 @@ SPDX-License-Identifier: Apache-2.0
 import argparse
 import contextlib
 import json
-import os
 import pathlib
 import resource
 import sqlite3
@@ -17,7 +16,7 @@ import sys
 import tempfile
 import time
 
-from bench_common import BUILD, OUT, ROOT, spread, table
+from bench_common import BUILD, OUT, ROOT, build_programs, spread, table
 from clusters import BenchError
 
 MAILS = 126_000  # One of the three gateways writes no text mail log.
@@ -63,10 +62,7 @@ def main(argv: list[str]) -> None:
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--site", type=pathlib.Path, help="a folder that keeps the site for the next run")
     options = parser.parse_args(argv)
-    if "MUSTER_BUILD" not in os.environ:
-        programs = ["musterd", "muster", "muster-feed", "muster-web"]
-        for step in (["--preset", "release"], ["--build", "build/release", "--target", *programs]):
-            subprocess.run(["cmake", *step], cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+    build_programs("musterd", "muster", "muster-feed", "muster-web")
     with tempfile.TemporaryDirectory(prefix="muster-bench-") as folder:
         site = options.site or pathlib.Path(folder, "site")
         if not site.exists():
