@@ -93,7 +93,7 @@ def questions(site: Site, is_archived: bool = False) -> Iterator[Row]:
     yield asked(site, "who is affected", [site.victim_count, site.few_count], people, f"report affected from:{SENDER}",
                 "report.affected", {"search": campaign})
     yield asked(site, "indicators, one of them seen", [count],
-                lambda hits: [row["messages"] for row in hits["rows"] if row["messages"]],
+                lambda hits: [row["messages"] for row in hits.get("rows") or hits["indicators"] if row["messages"]],
                 "report indicators -", "report.indicators", {"text": indicators}, indicators)
     if is_archived:
         return
@@ -216,8 +216,8 @@ def measure(site: Site, row: Row, faults: list[str]) -> dict[str, float]:
     for name in filter(lambda name: getattr(row, name), WAYS):
         try:
             times, results = zip(*(site.measure(getattr(row, name)) for _ in range(row.tries)))
-        except (Failure, RpcError) as problem:
-            results = (str(problem),)
+        except (Failure, KeyError, RpcError) as problem:
+            results = (repr(problem),)
         if wrong := [result for result in results if result != row.expected]:
             faults.append(f"{row.feature}, {name}: {wrong[0]}, not {row.expected}")
             say(faults[-1])
