@@ -223,6 +223,7 @@ def measure(site: Site, row: Row, faults: list[str]) -> dict[str, float]:
             say(faults[-1])
         else:
             figures[name] = statistics.median(times)
+    say(f"{row.feature}: {', '.join(f'{name} {ms:,.1f}' for name, ms in figures.items())}")
     return figures
 
 
@@ -236,7 +237,7 @@ def cells(small: dict[str, float], large: dict[str, float]) -> list[str]:
 def main(argv: list[str]) -> None:
     parser = argparse.ArgumentParser(prog="tests/bench features", description=__doc__.split("SPDX")[0])
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--mails", type=int, default=4000, help="of the smaller site: 800 to 4,000")
+    parser.add_argument("--mails", type=int, default=2000, help="of the smaller site: 400 to 2,000")
     parser.add_argument("--archive", action="store_true", help="also with OpenSearch: tests/archive/run --prepare")
     options = parser.parse_args(argv)
     build_programs("musterd", "muster", "muster-feed", "muster-web", "muster-mime", "muster-cloudsim")

@@ -48,7 +48,7 @@ def submitted(mid: int, days: int, sender: str, recipient: str, direction: str) 
 class Site:
     def __init__(self, world: World, mail_count: int, seed: int) -> None:
         self.world, self.folder, self.chance = world, pathlib.Path(world.directory, "site"), random.Random(seed)
-        self.victim_count, self.held_count, self.few_count = mail_count // 40, mail_count // 200, mail_count // 800
+        self.victim_count, self.held_count, self.few_count = mail_count // 40, mail_count // 200, mail_count // 400
         subprocess.run([sys.executable, "-B", ROOT / "tests/site/make_site.py", self.folder, f"--seed={seed}",
                         f"--mails={mail_count}", "--until=now"], check=True, stdout=subprocess.DEVNULL)
         self.graph, self.gateway = Graph(world), Appliance(world, "esa", "MX1")
