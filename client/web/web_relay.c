@@ -48,6 +48,7 @@ struct inquiry {
     struct rpc_deleted deleted;
     /* What is said once for all observables. */
     struct rpc_freshness gaps;
+    uint64_t covered;
 };
 
 struct status web_relay_init(struct web_relay *relay, struct web_node *node)
@@ -197,7 +198,9 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
 {
     struct arena arena = {0};
     struct rpc_relay_answer answer = {0};
+    question.covered = inquiry->covered;
     struct status status = ask(inquiry, question, &arena, &answer);
+    inquiry->covered = answer.covered;
     if (!failed(status)) {
         json_t *sightings = json_loadb(answer.sightings.data, answer.sightings.size, 0, NULL);
         bool added = sightings != NULL;

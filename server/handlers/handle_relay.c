@@ -20,6 +20,7 @@
 #include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "notes/coverage_needs.h"
 #include "notes/search_notes.h"
 #include "protocol/methods.h"
 #include "protocol/observable_table.h"
@@ -43,6 +44,9 @@ struct observation {
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
     struct rpc_freshness gaps;
+    /* The `covered` of the question, and of the answer. */
+    uint64_t asked_covered;
+    uint64_t covered;
     /* The key that is being searched, and the number of its sightings. */
     enum record_key_kind kind;
     size_t count;
@@ -152,6 +156,20 @@ static struct status add_message(void *context, const struct message_story *stor
     return status;
 }
 
+/* The logs lack the same for all values of a key, so an inquiry is told once. A value with mail may be told less. */
+static bool is_covered(struct observation *observation, struct search_choice choice)
+{
+    const uint64_t bit = UINT64_C(1) << (unsigned)choice.kind;
+    if ((observation->covered & bit) != 0) {
+        return true;
+    }
+    struct report look = {.store = observation->job.store, .end_at_ms = observation->end_at_ms};
+    observation->covered |=
+        observation->count > 0 || coverage_needs_is_party(&look, choice) ? 0 : bit;
+    arena_release(&look.arena);
+    return false;
+}
+
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
 {
     struct search_plan plan = {0};
@@ -180,11 +198,13 @@ static struct status add_all(struct observation *observation, enum record_key_ki
     if (failed(status)) {
         return status.code == STATUS_BUSY ? OK : status;
     }
-    return search_notes_add_coverage(&(struct search_answer){.plan = &plan,
-                                                             .store = finder.store,
-                                                             .reach = finder.reach,
-                                                             .freshness = &observation->gaps,
-                                                             .arena = observation->job.arena});
+    return search_notes_add_coverage(&(struct search_answer){
+        .plan = &plan,
+        .is_covered = is_covered(observation, plan.terms.items[0].choices[0]),
+        .store = finder.store,
+        .reach = finder.reach,
+        .freshness = &observation->gaps,
+        .arena = observation->job.arena});
 }
 
 /* Not even the time that a search takes shall tell of it. */
@@ -204,6 +224,7 @@ static struct status run(struct read_job *job)
     struct buffer *out = &observation->sightings;
     buffer_clear(out);
     observation->more = false;
+    observation->covered = observation->asked_covered;
     struct status status = OK;
     for (size_t i = 0; i < OBSERVABLE_KEYS_MAX && kinds[i] != 0 && !failed(status); i++) {
         status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
@@ -223,6 +244,7 @@ static struct status on_read(struct read_job *job)
                                             .missing = job->reach.missing,
                                             .deleted = job->reach.deleted,
                                             .notes = observation->gaps.notes,
+                                            .covered = observation->covered,
                                             .reindexing = observation->gaps.reindexing,
                                             .recipients_cut = observation->gaps.recipients_cut};
     return call_reply(job->call, &answer);
@@ -243,6 +265,7 @@ static struct status observe(struct call *call, const struct observable_row *row
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     struct observation *observation = reads_create(call, &kind, sizeof *observation);
     observation->row = row;
+    observation->asked_covered = ((const struct rpc_relay_question *)call->in)->covered;
     observation->options = (struct sighting_options){
         .omitted = omitted,
         .page_url = arena_copy(observation->job.arena, slice_of(call->daemon->config.page_url)),

@@ -197,6 +197,8 @@ def test_the_relay_tells_of_a_hole(site: Installation) -> None:
     hashes = [{"type": "sha256", "value": digest(name)} for name in ("one", "two")]
     wait_for("one warning", lambda: [" logged no file hashes " in text for text in warnings(*hashes)] == [True], 30)
     wait_for("it has no warning for an address", lambda: warnings({"type": "ip", "value": "192.0.2.99"}) == [], 30)
+    wait_for("an address hides no later warning",
+             lambda: len(warnings({"type": "ip", "value": "192.0.2.99"}, *hashes)) == 1, 30)
 
 
 # A Monday more than three weeks ago, as a day of steady(). 1970 began on a Thursday.
