@@ -230,7 +230,7 @@ def measure(site: Site, row: Row, faults: list[str]) -> dict[str, float]:
 def cells(small: dict[str, float], large: dict[str, float]) -> list[str]:
     """The growth is that of the way which grows most."""
     growths = {name: large[name] / small[name] for name in small.keys() & large.keys()}
-    return [*(f"{small[name]:,.0f}, {large[name]:,.0f}" if name in growths else "" for name in WAYS),
+    return [*(f"{small[name]:,.0f} / {large[name]:,.0f}" if name in growths else "" for name in WAYS),
             f"{max(growths.values()):.1f}" if growths else "failed"]
 
 
