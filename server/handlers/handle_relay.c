@@ -17,10 +17,10 @@
 #include "catalogue/requests.h"
 #include "cloud/instance.h"
 #include "handlers.h"
-#include "https/json_read.h"
 #include "node/ask_method.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "notes/coverage_needs.h"
 #include "notes/search_notes.h"
 #include "protocol/methods.h"
 #include "protocol/observable_table.h"
@@ -44,9 +44,14 @@ struct observation {
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
     struct rpc_freshness gaps;
+    /* The `covered` of the question, and of the answer. */
+    uint64_t asked_covered;
+    uint64_t covered;
     /* The key that is being searched, and the number of its sightings. */
     enum record_key_kind kind;
     size_t count;
+    /* The sighting that was written last names the observable. */
+    bool is_named;
     bool more;
 };
 
@@ -63,33 +68,18 @@ static struct slice normal_form(const struct observable_row *row, struct slice v
                : value;
 }
 
-static bool is_asked(const struct observation *observation, const json_t *observable)
+static void on_named(void *context, const char *type, struct slice value)
 {
+    struct observation *observation = context;
     char room[RECORD_KEY_SIZE_MAX + 1];
     const struct observable_row *row = observation->row;
-    if (!slice_equal(json_text(observable, "type"), slice_of(row->type))) {
-        return false;
+    if (observation->is_named || strcmp(type, row->type) != 0) {
+        return;
     }
-    const struct slice value = normal_form(row, json_text(observable, "value"), room);
-    return slice_equal(value, observation->value) ||
-           (row->relay_keys[0] == RECORD_KEY_SENDER &&
-            slice_equal(sender_strip_batv(value), observation->value));
-}
-
-static bool is_named(const struct observation *observation, const json_t *sighting)
-{
-    const json_t *observables = json_object_get(sighting, "observables");
-    const json_t *relations = json_object_get(sighting, "relations");
-    bool named = false;
-    for (size_t i = 0; i < json_array_size(observables) && !named; i++) {
-        named = is_asked(observation, json_array_get(observables, i));
-    }
-    for (size_t i = 0; i < json_array_size(relations) && !named; i++) {
-        const json_t *relation = json_array_get(relations, i);
-        named = is_asked(observation, json_object_get(relation, "source")) ||
-                is_asked(observation, json_object_get(relation, "related"));
-    }
-    return named;
+    value = normal_form(row, value, room);
+    observation->is_named = slice_equal(value, observation->value) ||
+                            (row->relay_keys[0] == RECORD_KEY_SENDER &&
+                             slice_equal(sender_strip_batv(value), observation->value));
 }
 
 /* STATUS_BUSY, here and below: the answer is full, or the time is over. */
@@ -139,6 +129,11 @@ static void list_asked_recipient(const struct observation *observation,
 static struct status add_message(void *context, const struct message_story *story)
 {
     struct observation *observation = context;
+    /* The index finds every subject that has the words. */
+    if (observation->kind == RECORD_KEY_WORD &&
+        !slice_equal(story->whole.subject, observation->value)) {
+        return OK;
+    }
     const struct sighting_key key = {
         .cluster_id = observation->cluster_id,
         .kind = story->newest.kind,
@@ -152,19 +147,27 @@ static struct status add_message(void *context, const struct message_story *stor
         list_asked_recipient(observation, &record, recipients);
     }
     struct buffer text = {0};
-    const struct sighting_options unasked = {.omitted = observation->options.omitted};
-    struct status status = sighting_write_message(&key, &unasked, &record, &text);
-    json_t *sighting = json_read(buffer_slice(&text));
-    if (sighting == NULL) {
-        status = fail(STATUS_NO_MEMORY, "write a sighting");
-    } else if (is_named(observation, sighting)) {
-        buffer_clear(&text);
-        status = sighting_write_message(&key, &observation->options, &record, &text);
-        status = failed(status) ? status : append(observation, buffer_slice(&text));
+    observation->is_named = false;
+    struct status status = sighting_write_message(&key, &observation->options, &record, &text);
+    if (!failed(status) && observation->is_named) {
+        status = append(observation, buffer_slice(&text));
     }
-    json_decref(sighting);
     buffer_release(&text);
     return status;
+}
+
+/* The logs lack the same for all values of a key, so an inquiry is told once. A value with mail may be told less. */
+static bool is_covered(struct observation *observation, struct search_choice choice)
+{
+    const uint64_t bit = UINT64_C(1) << (unsigned)choice.kind;
+    if ((observation->covered & bit) != 0) {
+        return true;
+    }
+    struct report look = {.store = observation->job.store, .end_at_ms = observation->end_at_ms};
+    observation->covered |=
+        observation->count > 0 || coverage_needs_is_party(&look, choice) ? 0 : bit;
+    arena_release(&look.arena);
+    return false;
 }
 
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
@@ -195,11 +198,13 @@ static struct status add_all(struct observation *observation, enum record_key_ki
     if (failed(status)) {
         return status.code == STATUS_BUSY ? OK : status;
     }
-    return search_notes_add_coverage(&(struct search_answer){.plan = &plan,
-                                                             .store = finder.store,
-                                                             .reach = finder.reach,
-                                                             .freshness = &observation->gaps,
-                                                             .arena = observation->job.arena});
+    return search_notes_add_coverage(&(struct search_answer){
+        .plan = &plan,
+        .is_covered = is_covered(observation, plan.terms.items[0].choices[0]),
+        .store = finder.store,
+        .reach = finder.reach,
+        .freshness = &observation->gaps,
+        .arena = observation->job.arena});
 }
 
 /* Not even the time that a search takes shall tell of it. */
@@ -219,6 +224,7 @@ static struct status run(struct read_job *job)
     struct buffer *out = &observation->sightings;
     buffer_clear(out);
     observation->more = false;
+    observation->covered = observation->asked_covered;
     struct status status = OK;
     for (size_t i = 0; i < OBSERVABLE_KEYS_MAX && kinds[i] != 0 && !failed(status); i++) {
         status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
@@ -238,6 +244,7 @@ static struct status on_read(struct read_job *job)
                                             .missing = job->reach.missing,
                                             .deleted = job->reach.deleted,
                                             .notes = observation->gaps.notes,
+                                            .covered = observation->covered,
                                             .reindexing = observation->gaps.reindexing,
                                             .recipients_cut = observation->gaps.recipients_cut};
     return call_reply(job->call, &answer);
@@ -258,11 +265,14 @@ static struct status observe(struct call *call, const struct observable_row *row
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     struct observation *observation = reads_create(call, &kind, sizeof *observation);
     observation->row = row;
+    observation->asked_covered = ((const struct rpc_relay_question *)call->in)->covered;
     observation->options = (struct sighting_options){
         .omitted = omitted,
         .page_url = arena_copy(observation->job.arena, slice_of(call->daemon->config.page_url)),
         .asked_type = slice_of(row->type),
         .asked_value = arena_copy(observation->job.arena, value),
+        .on_named = on_named,
+        .context = observation,
     };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
     observation->value = arena_copy(observation->job.arena, normal_form(row, value, room));

@@ -33,12 +33,20 @@
 #define SERVER_AFFECTED_PEOPLE_H
 
 #include "affected_links.h"
+#include "affected_tally.h"
 
 /* Only `list`, `after`, `familiar` and `pictures` of `asked` count. Lack of time is no failure, but an
  * incomplete answer. Returns true if the answer lists no clicks because the received mail has no link. That is right only
- * if its gateways log links, which the caller must check (notes/coverage_check.h). */
+ * if its gateways log links, which the caller must check (notes/coverage_check.h). `kept` is NULL, or an empty tally
+ * that gets all people. */
 bool affected_people(struct report *report, const struct search_plan *plan,
-                     const struct rpc_affected_query *asked, struct rpc_affected *out);
+                     const struct rpc_affected_query *asked, struct affected_tally *kept,
+                     struct rpc_affected *out);
+
+/* The lists of a page of such a tally. */
+union list_of_rpc_affected_list affected_people_list(struct report *report,
+                                                     struct affected_tally *tally,
+                                                     const struct rpc_affected_query *asked);
 
 struct affected_campaign {
     /* Those of the reported mail, which are judged already. The members' are added. */
@@ -57,6 +65,8 @@ struct affected_campaign {
     bool is_search;
     /* Each list has all its rows, however many. */
     bool lists_all;
+    /* As for affected_people(). */
+    struct affected_tally *kept;
 
     void *context;
     /* For each message that the plan finds; false if that may only quote the bait. It may be NULL. */
