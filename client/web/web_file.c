@@ -374,6 +374,14 @@ struct status web_file_write(struct web_node *node, enum web_file file,
     uint64_t noon_ms = 0;
     (void)snprintf(noon, sizeof noon, "1970-01-02T12:00:00%s",
                    request->zone != NULL ? request->zone : "Z");
+    char *blank = strchr(noon, ' '); /* A URL's "+09:00" arrives as " 09:00". */
+    if (blank != NULL) {
+        *blank = '+';
+    }
+    if (request->zone != NULL && file != WEB_FILE_AUDIT && file != WEB_FILE_MESSAGES &&
+        file != WEB_FILE_REPORT) {
+        return fail_as(STATUS_INVALID, CODED_WEB_ARGUMENT_NOT_PARAMS());
+    }
     if (!clock_parse(slice_of(noon), &noon_ms)) {
         return fail_as(STATUS_INVALID, CODED_WEB_ZONE_INVALID());
     }

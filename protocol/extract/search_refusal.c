@@ -105,7 +105,7 @@ struct status search_key_refuse(struct slice name, const char *names, const char
     struct slice keys[2];
     const struct slice lower = to_lower(name, buffer);
     const size_t count = guess_keys(lower, names, keys);
-    const char *colon = strcmp(names, KEY_PAIR_NAMES) == 0 ? "" : ":";
+    const char *colon = strstr(names, KEY_PAIR_NAMES) != NULL ? "" : ":";
     for (size_t i = 0; i < count; i++) {
         /* "dmarc:fail" has the value in the place of the field. */
         const bool is_value = *colon != '\0' && slice_equal(keys[i], slice_of("verdict")) &&

@@ -390,12 +390,15 @@ static void on_refusal_recorded(void *argument, struct status status, struct app
 }
 
 /* The same refusal again needs no entry in the log, once the audit has stopped counting. */
-static bool is_news(struct call *call, struct slice token_id, struct slice refusal)
+static bool is_news(struct call *call, struct join_refuse refuse, struct slice refusal)
 {
     struct join_token_view token;
-    return !failed(store_join_token(call->daemon->store, &call->arena, token_id, &token)) &&
+    uint64_t level;
+    return !failed(store_join_token(call->daemon->store, &call->arena, refuse.token_id, &token)) &&
            (token.refusal_count < STORE_JOIN_REFUSALS_MAX ||
-            (token.refusal.size > 0 && !slice_equal(token.refusal, refusal)));
+            (!failed(store_level(call->daemon->store, &level)) && level >= JOIN_REFUSAL_LEVEL &&
+             (!slice_equal(token.refusal, refusal) ||
+              !slice_equal(token.refused_name, refuse.name))));
 }
 
 /* Only for a caller who has shown that it holds the token. */
@@ -412,7 +415,7 @@ static void refuse_join(struct call *call)
         .stamp.comment = slice_cut(refusal, STORE_TEXT_SIZE_MAX),
         .body.join_refuse = {state->admit.token_id, state->admit.name},
     };
-    if (is_news(call, state->admit.token_id, command.stamp.comment) &&
+    if (is_news(call, command.body.join_refuse, command.stamp.comment) &&
         !failed(daemon_propose(call->daemon, &command, on_refusal_recorded, call))) {
         call_hold(call);
     } else {

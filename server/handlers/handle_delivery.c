@@ -558,17 +558,32 @@ static struct status propose_request(struct call *call, const struct message_rec
     return call_propose(call, &command, reply_request);
 }
 
-static struct status take_held(struct call *call, const void *result)
+/* The recipient's copy of this message, if it is held and the request can mean it. */
+static const struct delivery *held_for(struct call *call, const struct rpc_record *row)
 {
     const struct rpc_release_ask *in = call->in;
+    const struct delivery *own = release_request_find(&row->record, in->recipient, &call->arena);
+    return own != NULL && delivery_may_be_held(own) &&
+                   (in->at_ms == 0 || in->at_ms == message_arrival_ms(&row->record))
+               ? own
+               : NULL;
+}
+
+static struct status take_held(struct call *call, const void *result)
+{
     const struct rpc_records *found = result;
     const struct rpc_record *rows = found->records.items;
     for (size_t i = 0; i < found->records.count; i++) {
-        const struct delivery *own =
-            release_request_find(&rows[i].record, in->recipient, &call->arena);
-        if (own == NULL || !delivery_may_be_held(own) ||
-            (in->at_ms != 0 && in->at_ms != message_arrival_ms(&rows[i].record))) {
+        const struct delivery *own = held_for(call, &rows[i]);
+        if (own == NULL) {
             continue;
+        }
+        for (size_t k = i + 1; k < found->records.count; k++) {
+            const struct delivery *other = held_for(call, &rows[k]);
+            if (other != NULL && other->state != DELIVERY_MAYBE_EXPIRED) {
+                return fail(STATUS_REFUSED,
+                            "several held messages have this MID; choose one in the web interface");
+            }
         }
         if (own->state == DELIVERY_MAYBE_EXPIRED) {
             return fail_as(STATUS_REFUSED, CODED_RELEASE_TOO_OLD(DELIVERY_HOLD_DAYS));

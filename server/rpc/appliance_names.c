@@ -260,6 +260,14 @@ static bool print_serials(void *resolver, struct slice typed, struct buffer *out
     return found.count > 0;
 }
 
+/* "mx3:109" can be nothing but a message, so the parser expands it, and mx3 must be an appliance. */
+static bool is_expanded_anyway(struct slice text, struct arena *arena)
+{
+    const struct slice word = slice_before_any(text, " \t\r\n");
+    struct search_terms terms = {0};
+    return !failed(search_terms_parse(word, arena, &terms)) && !slice_equal(terms.plain, word);
+}
+
 /* "ESA1:109" names a message if ESA1 is an appliance. Otherwise it stays a value, like "PO:4711". */
 static void expand_message_name(struct resolver *resolver, struct slice *text)
 {
@@ -268,7 +276,8 @@ static void expand_message_name(struct resolver *resolver, struct slice *text)
     if (expanded.size > 0 && !failed(resolver->status) && resolver->names == NULL) {
         resolver->status = load_names(resolver);
     }
-    if (expanded.size > 0 && match_names(resolver, name.gateway).count > 0) {
+    if (expanded.size > 0 && (match_names(resolver, name.gateway).count > 0 ||
+                              is_expanded_anyway(*text, &resolver->call->arena))) {
         *text = expanded;
         resolver->has_replaced = true;
     }

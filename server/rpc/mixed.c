@@ -12,6 +12,9 @@
 #include "protocol/withheld.h"
 #include "store/command.h"
 
+/* From this level on, a leader gives a message's steps and long top lists. */
+enum { FULL_ANSWER_LEVEL = 9 };
+
 /* Until a node has applied its own admission, the level in its copy is one of the past. */
 static bool knows_level(struct call *call)
 {
@@ -69,8 +72,8 @@ static struct status check_export_omit(struct call *call)
 /* A leader of 0.8.0 refuses a top list of over 100 rows, as a CSV file asks for. So this node's own copy answers. */
 static struct status keep_long_top(struct call *call)
 {
-    enum { LONG_TOP_LEVEL = 9, SHORT_TOP_MAX = 100 };
-    if (!is_led_below(call, LONG_TOP_LEVEL)) {
+    enum { SHORT_TOP_MAX = 100 };
+    if (!is_led_below(call, FULL_ANSWER_LEVEL)) {
         return OK;
     }
     const struct status status = call_decode(call);
@@ -82,6 +85,10 @@ static struct status keep_long_top(struct call *call)
 
 struct status mixed_check_call(struct call *call)
 {
+    /* A leader of 0.8.0 would leave out the steps, and the timeline would be empty. */
+    if (call->row == &rpc_methods[RPC_RECORDS_SHOW] && is_led_below(call, FULL_ANSWER_LEVEL)) {
+        call->options.stale = true;
+    }
     if (call->row == &rpc_methods[RPC_REPORT_TOP]) {
         return keep_long_top(call);
     }

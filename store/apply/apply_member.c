@@ -195,8 +195,11 @@ enum refusal apply_join_refuse(struct apply *apply, const struct join_refuse *re
     if (!row_get(apply->txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_view_codec, &token)) {
         return REFUSAL_TOKEN_UNKNOWN;
     }
-    apply->is_repetition = token.refusal_count >= STORE_JOIN_REFUSALS_MAX;
     const bool keeps_reason = cluster_has_level(apply->txn, JOIN_REFUSAL_LEVEL);
+    const bool differs = keeps_reason && (!slice_equal(token.refusal, apply->stamp->comment) ||
+                                          !slice_equal(token.refused_name, refuse->name));
+    apply->is_repetition =
+        token.refusal_count >= (differs ? JOIN_OTHER_REFUSALS_MAX : STORE_JOIN_REFUSALS_MAX);
     if (keeps_reason) {
         token.refused_at_ms = apply->stamp->at_ms;
         token.refused_name = refuse->name;

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "apply.h"
 #include "base/array.h"
 #include "base/hex.h"
 #include "rows/archive_row.h"
@@ -420,7 +421,9 @@ static void print_join_refuse(struct txn *txn, const struct command *command,
     struct join_token_view token;
     const bool is_last =
         row_get(txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_view_codec, &token) &&
-        token.refusal_count + 1 == STORE_JOIN_REFUSALS_MAX;
+        token.refusal_count + 1 == (cluster_has_level(txn, JOIN_REFUSAL_LEVEL)
+                                        ? JOIN_OTHER_REFUSALS_MAX
+                                        : STORE_JOIN_REFUSALS_MAX);
     print_text(out, refuse->name,
                is_last ? " (further refusals with this token are not recorded)" : "");
 }

@@ -47,8 +47,8 @@ static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool
     static const struct column screen[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_AGE},
         {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_SPARE},
-        {"COMMAND", "command", COLUMN_SPARE},  {"ACTION", "target", COLUMN_TEXT},
-        {"RESULT", "outcome", COLUMN_WHOLE},   {"COMMENT", "comment", COLUMN_SPARE},
+        {"COMMAND", "command", COLUMN_SPARE},  {"ACTION", "target", COLUMN_WRAPPED},
+        {"RESULT", "outcome", COLUMN_WHOLE},   {"COMMENT", "comment", COLUMN_WRAPPED},
     };
     if (cli->csv) {
         struct buffer text = {0};

@@ -10,6 +10,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "base/text.h"
 #include "cli_output.h"
 #include "protocol/pivot.h"
 #include "protocol/search_terms.h"
@@ -33,6 +34,17 @@ static bool may_be_defanged(enum record_key_kind kind, const char *value)
            key_row_get(kind)->form == FORM_DOMAIN;
 }
 
+static bool refuse(struct cli *cli, struct status status)
+{
+    const char *line_end = strchr(status.message, '\n');
+    (void)cli_usage(
+        cli, "%s%s%s",
+        output_safe(&cli->arena, (struct slice){status.message, strcspn(status.message, "\n")}),
+        line_end != NULL ? ". " : "",
+        output_safe(&cli->arena, slice_of(line_end != NULL ? line_end + 1 : "")));
+    return false;
+}
+
 /* KEY VALUE, as often as there are things to ask for. */
 static bool read_keys(struct cli *cli, struct rpc_search *search)
 {
@@ -46,10 +58,9 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
         struct rpc_search_key pair = {.key = cli_argument(cli, i),
                                       .value = cli_argument(cli, i + 1)};
         if (!record_key_kind_parse(pair.key, &kind)) {
-            (void)cli_usage(cli,
-                            "%.40s is no field; write each criterion with a colon, as in to:ann",
-                            output_safe(&cli->arena, pair.key));
-            return false;
+            return refuse(cli,
+                          search_key_refuse(pair.key, "subject result" KEY_PAIR_NAMES,
+                                            "Write each criterion with a colon, as in to:ann."));
         }
         if (i + 1 == cli->argument_count) {
             (void)cli_usage(cli, "write %s:VALUE for the field, or subject:%s for the word",
@@ -81,8 +92,15 @@ static bool is_key(const struct cli *cli, size_t index)
     return record_key_kind_parse(cli_argument(cli, index), &kind);
 }
 
-/* `policy update` is a pair, and `policy update required` a text. `sender ann@example.com sbject x` is a mistyped pair,
- * because it has more than words. `reason` alone stays a text, as before it was a key. */
+/* No subject begins with such a key. */
+static bool is_only_key(struct slice key)
+{
+    return slice_has(key, "_") || slice_is(key, "sender") || slice_is(key, "recipient") ||
+           slice_is(key, "subject") || slice_is(key, "sha256");
+}
+
+/* `policy update` is a pair, and `policy update required` a text. `sender ann sbject x` and `domain a.example sbject x`
+ * are mistyped pairs, because they have more than ordinary words. `reason` alone stays a text, as before it was a key. */
 static bool has_pairs(const struct cli *cli)
 {
     enum record_key_kind kind;
@@ -98,7 +116,7 @@ static bool has_pairs(const struct cli *cli)
         is_paired = is_paired && (i % 2 == 1 || is_key(cli, i));
         has_value = has_value || (i == 1 && strpbrk(cli->arguments[i], "@./") != NULL);
     }
-    return is_paired || has_value;
+    return is_paired || has_value || is_only_key(cli_argument(cli, 0));
 }
 
 /* The shell has taken the quotes off `file:"a b.pdf"`, if that is one argument of several. */
@@ -150,13 +168,7 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
     buffer_release(&text);
     struct status status = search_terms_parse(search->value, &cli->arena, &terms);
     if (failed(status)) {
-        char *line_end = strchr(status.message, '\n');
-        (void)cli_usage(
-            cli, "%s%s%s",
-            output_safe(&cli->arena, (struct slice){status.message, strcspn(status.message, "\n")}),
-            line_end != NULL ? ". " : "",
-            output_safe(&cli->arena, slice_of(line_end != NULL ? line_end + 1 : "")));
-        return false;
+        return refuse(cli, status);
     }
     search->value = terms.plain;
     if (terms.plain.size == 0 && (terms.since.size > 0 || terms.until.size > 0)) {

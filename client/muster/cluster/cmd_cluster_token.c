@@ -71,8 +71,8 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
     static const struct column columns[] = {
         {"ID", "token_id", COLUMN_SPARE},   {"STATE", "state", COLUMN_TEXT},
         {"FOR", "for_name", COLUMN_TEXT},   {"CREATED", "created_at_ms", COLUMN_SPARE_TIME},
-        {"BY", "created_by", COLUMN_TEXT},  {"EXPIRES", "expires_at_ms", COLUMN_TIME},
-        {"USED", "used_at_ms", COLUMN_AGE},
+        {"BY", "created_by", COLUMN_SPARE}, {"EXPIRES", "expires_at_ms", COLUMN_TIME},
+        {"USED", "used_at_ms", COLUMN_AGE}, {"REFUSAL", "refusal", COLUMN_WRAPPED},
     };
     const struct rpc_tokens *tokens = result;
     (void)compact;

@@ -119,9 +119,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
     struct step *lines = arena_alloc(&cli->arena, count * RPC_STEPS_MAX, sizeof *lines);
     struct codec_list list = {.items = lines};
     for (size_t i = 0; i < count; i++) {
-        /* A node of 0.8.0 sends no steps. */
-        const union list_of_rpc_step steps =
-            rows[i].steps.count > 0 ? rows[i].steps : message_steps(&rows[i], &cli->arena);
+        const union list_of_rpc_step steps = rows[i].steps;
         for (const struct rpc_step *step = steps.items; step < steps.items + steps.count; step++) {
             lines[list.count++] = (struct step){
                 .at_ms = step->at_ms,

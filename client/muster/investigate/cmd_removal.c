@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "appliance_label.h"
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -126,6 +127,11 @@ static int read_all(struct cli *cli, struct slice casebook, struct rpc_removal *
     return exit_code;
 }
 
+struct copy_row {
+    struct rpc_mailbox_copy copy; /* First. */
+    struct slice name;
+};
+
 static int print_copies(struct cli *cli, union list_of_rpc_mailbox_copy copies)
 {
     /* A column is a field of its own, and the detail's text is not. */
@@ -139,15 +145,28 @@ static int print_copies(struct cli *cli, union list_of_rpc_mailbox_copy copies)
          .kind = CODEC_TEXT,
          .offset = offsetof(struct rpc_mailbox_copy, detail.text),
          .name = "detail"},
+        CODEC_FIELD(struct copy_row, 7, name, CODEC_TEXT, 0),
     };
-    static const struct codec codec = CODEC(struct rpc_mailbox_copy, "copy", fields);
-    static const struct column columns[] = {
-        {"STATE", "state", COLUMN_WHOLE},    {"MAILBOX", "mailbox", COLUMN_TEXT},
-        {"DELIVERED", "at_ms", COLUMN_AGE},  {"MID", "mid", COLUMN_WHOLE},
-        {"SUBJECT", "subject", COLUMN_TEXT}, {"DETAIL", "detail", COLUMN_WRAPPED},
+    static const struct codec codec = CODEC(struct copy_row, "copy", fields);
+    const bool is_fitted = output_is_fitted(cli);
+    const struct rpc_appliances known =
+        is_fitted ? appliance_list(cli) : (struct rpc_appliances){0};
+    struct copy_row *rows = arena_alloc(&cli->arena, copies.count, sizeof *rows);
+    for (size_t i = 0; i < copies.count; i++) {
+        const struct rpc_mailbox_copy *copy = &copies.items[i];
+        const struct slice mid = record_text(cli, "%llu", (unsigned long long)copy->mid);
+        rows[i] = (struct copy_row){*copy, appliance_message_name(cli, &known, copy->serial, mid)};
+    }
+    const struct column columns[] = {
+        {"STATE", "state", COLUMN_WHOLE},
+        {"MAILBOX", "mailbox", COLUMN_TEXT},
+        {"DELIVERED", "at_ms", COLUMN_AGE},
+        {is_fitted ? "MESSAGE" : "MID", is_fitted ? "name" : "mid", COLUMN_WHOLE},
+        {"SUBJECT", "subject", COLUMN_TEXT},
+        {"DETAIL", "detail", COLUMN_WRAPPED},
     };
     return output_list(
-        cli, &codec, &copies.any, columns, COUNT(columns),
+        cli, &codec, &(struct codec_list){rows, copies.count}, columns, COUNT(columns),
         "This case has no copies to show or undo. `muster case report` tells its past removals.");
 }
 

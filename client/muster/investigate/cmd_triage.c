@@ -157,25 +157,36 @@ static int print_features(struct cli *cli, const union list_of_rpc_triage_featur
 struct member_row {
     struct rpc_triage_member member; /* First. */
     struct slice same;
+    struct slice name;
 };
 
 static int print_members(struct cli *cli, const struct rpc_triage *triage)
 {
-    static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_AGE},           {"MID", "mid", COLUMN_WHOLE},
-        {"FROM", "sender", COLUMN_ADDRESS},      {"SUBJECT", "subject", COLUMN_TEXT},
-        {"RESULT", "disposition", COLUMN_WHOLE}, {"MATCHED BY", "same", COLUMN_TEXT},
+    const bool is_fitted = output_is_fitted(cli);
+    const struct rpc_appliances known =
+        is_fitted ? appliance_list(cli) : (struct rpc_appliances){0};
+    const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_AGE},
+        {is_fitted ? "MESSAGE" : "MID", is_fitted ? "name" : "mid", COLUMN_WHOLE},
+        {"FROM", "sender", COLUMN_ADDRESS},
+        {"SUBJECT", "subject", COLUMN_TEXT},
+        {"RESULT", "disposition", COLUMN_WHOLE},
+        {"MATCHED BY", "same", COLUMN_TEXT},
     };
-    const struct codec_field same = CODEC_FIELD(struct member_row, 1, same, CODEC_TEXT, 0);
+    const struct codec_field more[] = {CODEC_FIELD(struct member_row, 1, same, CODEC_TEXT, 0),
+                                       CODEC_FIELD(struct member_row, 2, name, CODEC_TEXT, 0)};
     struct codec_field fields[CODEC_FIELDS_MAX];
-    const struct codec codec =
-        output_extend(&rpc_triage_member_codec, &same, 1, sizeof(struct member_row), fields);
+    const struct codec codec = output_extend(&rpc_triage_member_codec, more, COUNT(more),
+                                             sizeof(struct member_row), fields);
     struct member_row rows[MEMBERS_SHOWN_MAX];
     struct codec_list list = {.items = rows};
     char since[CLOCK_TEXT_SIZE];
     for (; list.count < triage->members.count && list.count < MEMBERS_SHOWN_MAX; list.count++) {
         struct member_row *row = &rows[list.count];
         row->member = triage->members.items[list.count];
+        row->name =
+            appliance_message_name(cli, &known, row->member.serial,
+                                   record_text(cli, "%llu", (unsigned long long)row->member.mid));
         row->same = slice_of("");
         for (size_t i = 0; i < row->member.because.count; i++) {
             row->same = record_text(cli, "%.*s%s%.*s", SLICE_ARG(row->same), i > 0 ? ", " : "",

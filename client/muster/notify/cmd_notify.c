@@ -758,6 +758,7 @@ const struct cli_command notify_commands[] = {
             CLI_OPTION("--test-if-new", "FILE",
                        "Send a test mail first, if this file of settings has just changed")),
         .run = run_notify_watch,
+        .is_hidden = true,
     },
     {
         .words = "notify once",

@@ -59,6 +59,13 @@ def test_a_name_leads_to_one_message(world: World, node: Node, feed: Feed) -> No
         assert [(one["record"]["serial"], one["record"]["mid"]) for one in found] == [("MX", 1)]
     assert "ben@" not in node.muster("records", "show", "esa1:1")
     contains(node.muster("delivery", "ask", "esa1:1", "ann@corp.example"), "ann@corp.example")
+    for name in ("mx3:1", "ticket:4711"):
+        with pytest.raises(RpcError, match="unknown appliance"):
+            node.call("records.search", {"key": "query", "value": name})
+        contains(node.muster("records", "search", name, expect=2), "esa1")
+    feed.mail("MX", lines(4, "ann", HELD, subject=MARK))
+    feed.mail("MX", lines(4, "ann", HELD, subject="Another"), START_S - 5 * DAY_S)
+    contains(node.muster("delivery", "ask", "esa1:4", "ann@corp.example", expect=3), "several held messages")
     act = "--reason", "Expected", "--yes"
     contains(node.muster("quarantine", "release", "esa1:2", *act, expect=3), "several messages")
     node.muster("quarantine", "release", "esa1:3", *act, expect=3)

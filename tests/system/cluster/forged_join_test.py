@@ -161,8 +161,8 @@ def test_the_cloud_lists_it_after_all(site: Forging) -> None:
 def test_one_refusal_names_every_reason(site: Forging) -> None:
     """Name, serial number, registration and the cloud's list: one refusal names them all, with what helps."""
     taken = site.cluster.nodes[0]
-    admit = site.joiner.admit(site.token("--for", "someone"), name=taken.name, serial=taken.serial,
-                              registration="registered")
+    token = site.token("--for", "someone")
+    admit = site.joiner.admit(token, name=taken.name, serial=taken.serial, registration="registered")
     for word in ("for a node with another name", "registered with Cisco XDR on its own", "is already in use",
                  "with this serial number", "muster registration deregister", "token create --for NAME",
                  "cluster remove NODE --force"):
@@ -173,6 +173,16 @@ def test_one_refusal_names_every_reason(site: Forging) -> None:
                                         if one["token_id"] == admit["token_id"]], [reasons])
     lines = site.cluster.call("audit.list", {"method": "join_refuse"})["lines"]
     check_equal("the audit has the first three", [one["comment"] for one in lines], [reasons] * 3)
+    site.refused("another reason", site.joiner.admit(token), REFUSED, "for a node with another name")
+    lines = site.cluster.call("audit.list", {"method": "join_refuse"})["lines"]
+    check_equal("and each that differs", sorted(one["comment"] for one in lines), ["[token_for_other]"] + [reasons] * 3)
+    for number in range(17):
+        with pytest.raises(RpcError):
+            site.ask(taken, site.joiner.admit(token, name=f"n{number}"))
+    lines = site.cluster.call("audit.list", {"method": "join_refuse"})["lines"]
+    check_equal("up to 20", (len(lines), lines[-1]["target"]),
+                (20, "n15 (further refusals with this token are not recorded)"))
+    assert "[token_for_other]" in taken.muster("cluster", "token", "list")
 
 
 def test_it_admits_a_registration(site: Forging) -> None:

@@ -210,6 +210,13 @@ def test_from_the_previous_release(world: World) -> None:
         for leader in (node, cluster.nodes[-1]):
             lead(cluster, leader)
         feed.join()
+        record = node.call("records.search", {"limit": 1})["records"][0]["record"]
+        named = {"serial": record["serial"], "mid": record["mid"]}
+        wait_for("a message has its steps, whoever leads",
+                 lambda: node.call("records.show", named)["records"][0].get("steps"), 30, PASSING)
+        start_ms = record["start_ms"]
+        top = {"kind": "sender", "from_ms": start_ms, "until_ms": start_ms + 3_600_000, "limit": 5000}
+        wait_for("a long top list, whoever leads", lambda: node.call("report.top", top).get("values"), 30, PASSING)
         check_equal("the audit log's lines of responses, whoever leads",
                     node.call("audit.list", {"action": "response"}).get("lines", []), [])
     version = cluster.nodes[0].call("node.version")["version"]

@@ -274,8 +274,7 @@ class Site:
             self.d.muster("cluster", "join", "--yes", "--token-file", "-", *options, secret=token, expect=EXIT_REFUSED)
         lines = self.cluster.call("audit.list", {"after": before}).get("lines", [])
         lines = [one for one in lines if one["command"] == "join_refuse"]
-        check_equal("the audit of five attempts", [one["target"] for one in lines],
-                    ["d", "d", "d (further refusals with this token are not recorded)"])
+        check_equal("the audit of five attempts", [one["target"] for one in lines], ["d"] * 3)
         check_equal("its reason", lines[0]["comment"],
                     "[seen_registered] the appliance esa-d is registered (seen, unproven)")
         contains(self.a.muster("audit", "list", "--method", "join_refuse"), "refused the join of d")

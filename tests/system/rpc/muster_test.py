@@ -287,37 +287,22 @@ def test_records_are_searched_and_shown(c: Checker) -> None:
         check_equal(f"what {typed} means", c.node.seen[0][1]["value"], meant)
     c.run("a range as ip", ["records", "search", "ip", "192.0.2.0/24"], code=2, err=["network 192.0.2.0/24"])
 
-    outcomes = [{"recipient": "bob@x.test", "disposition": "delivered", "response": "250 ok", "at_ms": 1700000060000},
-                {"recipient": "eve@x.test", "disposition": "bounced", "response": "5.1.1 unknown",
-                 "at_ms": 1700000030000}]
-    story = found(stored(7, sender="ann@x.test", outcomes=outcomes, started=True),
-                  stored(8, mid=2, relations=[{"relation": "generated_from", "mid": 1}]))
+    def step(second: int, what: str, **more: object) -> dict:
+        return {"at_ms": 1700000000000 + 1000 * second, "what": what, **more}
+    story = found({**stored(7, sender="ann@x.test"),
+                   "steps": [step(0, "began"), step(60, "delivered", response="250 ok")]},
+                  {**stored(8, mid=2, relations=[{"relation": "generated_from", "mid": 1}]),
+                   "steps": [step(1, "generated_from", mid=1), step(30, "bounced", response="5.1.1 unknown")]})
     text = c.run("a message", ["records", "show", "1"], answers={"records.show": story},
                  out=["generated from 1"]).stdout
     steps = ["began", "bounced 5.1.1 unknown", "delivered 250 ok"]
     check_equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
-    delayed = {"recipient": "bob@x.test", "disposition": "finished", "response": "pending till noon"}
-    rewritten = {"disposition": "split", "relations": [{"relation": "rewritten_as", "mid": 2}]}
-    for fields, words in (({"outcomes": [delayed]}, ["pending pending till noon", "finished the log names no outcome"]),
-                          (rewritten, ["S: rewritten", "export exported"])):
-        answer = found({**stored(7, **{"serial": "S", **fields}), "fate": "delivered"})
-        text = " ".join(c.run("terms", ["records", "show", "1"], answers={"records.show": answer}).stdout.split())
-        check_equal("what is missing", [part for part in words if part not in text], [])
+    rewritten = stored(7, serial="S", disposition="split", relations=[{"relation": "rewritten_as", "mid": 2}])
+    answer = found({**rewritten, "fate": "delivered"})
+    text = " ".join(c.run("terms", ["records", "show", "1"], answers={"records.show": answer}).stdout.split())
+    check_equal("what is missing", [part for part in ("S: rewritten", "export exported") if part not in text], [])
     c.run("a connection", ["records", "show", "icid", "7", "--serial", "S"], answers={"records.show": story})
     check_equal("by its ICID", (c.node.seen[0][1].get("icid"), c.node.seen[0][1]["serial"]), (7, "S"))
-
-
-def test_a_message_of_an_old_release(c: Checker) -> None:
-    """Version 0.1.0 recorded recipients, but only one outcome for the whole message."""
-    bounce = {"recipient": "Eve@x.test", "disposition": "bounced"}
-    for outcomes, count, unknown in (([], 2, ["bob@x.test", "eve@x.test"]), ([bounce], 2, ["bob@x.test"]),
-                                     ([], 5, ["bob@x.test", "eve@x.test", "3 more"])):
-        row = stored(7, recipients=["bob@x.test", "eve@x.test"], recipient_count=count, outcomes=outcomes)
-        text = c.run("an old message", ["records", "show", "1", "-o", "csv"],
-                     answers={"records.show": {"records": [row], "more": False, "next": 0, "freshness": FRESH}}).stdout
-        check_equal("recipients without an outcome",
-                    [step["WHO"] for step in csv.DictReader(io.StringIO(text)) if "not recorded" in step["WHY"]],
-                    unknown)
 
 
 def a_message_a_minute(asked: dict) -> dict:
@@ -624,6 +609,7 @@ def test_words_are_a_search_unless_they_are_pairs(c: Checker) -> None:
                          ("mx1:109 to:ann", ("query", "serial:mx1 mid:109 to:ann")), ("PO:4711", ("query", "PO:4711"))):
         c.run(typed, ["records", "search", *typed.split()], answers=answers)
         check_equal(typed, (c.node.seen[0][1]["key"], c.node.seen[0][1]["value"]), asked)
+    c.run("a mistyped key", ["records", "search", "sender", "ann", "sbject", "x"], code=2, err=["subject"])
     for typed in ("mx1:109 or from:ann", "not mx1:109"):
         c.run(typed, ["records", "search", *typed.split()], code=2)
 

@@ -249,6 +249,9 @@ def test_a_download_is_text_to_a_spreadsheet(browser: Browser, node: Node) -> No
     check_equal("in another zone", datetime.datetime.fromisoformat(row["TIME"] + row["TIME ZONE"][3:]).isoformat(),
                 datetime.datetime.fromisoformat(rows[1][1] + "+00:00")
                 .astimezone(datetime.timezone(-datetime.timedelta(minutes=210))).isoformat())
+    [row] = csv.DictReader(browser.ask("GET", by("eve@example.com") + "&zone=+09:00")[2].splitlines())
+    check_equal("a plus as it is typed", row["TIME ZONE"], "UTC+09:00")
+    check_equal("a file without zones", browser.ask("GET", "/api/v1/file/report/affected.csv?zone=Z")[0], 400)
     check_equal("in no zone", browser.ask("GET", path + "?zone=Berlin")[0], 400)
     check_equal("of another sender", len(browser.ask("GET", by("bob@example.com"))[2].splitlines()), 1)
     check_equal("by nobody", Browser(browser.address).ask("GET", path)[0], 401)

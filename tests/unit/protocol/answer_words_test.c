@@ -212,6 +212,56 @@ static void test_scan(void **state)
     }
 }
 
+/* "WHAT WHO: WHY;", for each step that concerns a recipient. */
+static void check_steps(struct message_record record, const char *expected)
+{
+    struct buffer text = {0};
+    record.mid = 1;
+    record.start_ms = 1000;
+    record.last_ms = 9000;
+    const union list_of_rpc_step steps =
+        message_steps(&(struct rpc_record){.record = record}, &arena);
+    for (const struct rpc_step *step = steps.items; step < steps.items + steps.count; step++) {
+        if (step->who.size > 0) {
+            buffer_print(&text, "%.*s %.*s: %.*s;", SLICE_ARG(step->what), SLICE_ARG(step->who),
+                         SLICE_ARG(step->note.text.size > 0 ? step->note.text : step->response));
+        }
+    }
+    CHECK_SLICE(buffer_slice(&text), slice_of(expected));
+    buffer_release(&text);
+}
+
+static void test_steps(void **state)
+{
+    struct message_outcome outcomes[] = {
+        {.recipient = slice_of("bob@x.test"),
+         .disposition = slice_of("finished"),
+         .response = slice_of("till noon"),
+         .at_ms = 3000},
+        {.recipient = slice_of("Eve@x.test"),
+         .disposition = slice_of("bounced"),
+         .response = slice_of("5.1.1"),
+         .at_ms = 2000},
+    };
+    struct slice recipients[] = {slice_of("bob@x.test"), slice_of("eve@x.test")};
+    struct message_record record = {
+        .recipients = {{recipients, 2}}, .recipient_count = 2, .outcomes = {{outcomes, 2}}};
+    (void)state;
+    check_steps(record, "bounced Eve@x.test: 5.1.1;pending bob@x.test: till noon;finished "
+                        "bob@x.test: the log names no outcome;");
+    /* Version 0.1.0 recorded recipients, but only one outcome for the whole message. */
+    record.outcomes = (union list_of_message_outcome){{&outcomes[1], 1}};
+    check_steps(record,
+                "addressed bob@x.test: individual outcome not recorded;bounced Eve@x.test: 5.1.1;");
+    record.outcomes.count = 0;
+    check_steps(record, "addressed bob@x.test: individual outcome not recorded;"
+                        "addressed eve@x.test: individual outcome not recorded;");
+    record.recipient_count = 5;
+    check_steps(record, "addressed bob@x.test: individual outcome not recorded;"
+                        "addressed eve@x.test: individual outcome not recorded;"
+                        "addressed 3 more: individual outcome not recorded;");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -222,6 +272,7 @@ int main(void)
         cmocka_unit_test(test_long_addresses_keep_their_count),
         cmocka_unit_test(test_holds),
         cmocka_unit_test(test_scan),
+        cmocka_unit_test(test_steps),
     };
     const int failed_count = cmocka_run_group_tests(tests, NULL, NULL);
     arena_release(&arena);

@@ -102,6 +102,11 @@ test('one story: a link opens its message, whose timeline has the steps of the t
     await site.feed(lines.slice(0, count).join(''), '--serial', 'T');
   }
   const steps = await asFile('records', 'show', '2', '--serial', 'T');
+  /* This link is to an earlier message with the same MID. */
+  await site.visit({ at: `messages?q=class:spam&${link.replace(/-\d{13}-/, '-1700000000000-')}` }, async page => {
+    await page.getByText('The message of this link is no longer stored.').waitFor();
+    assert.equal(await page.locator('.tl').count(), 0);
+  });
   /* The message has newer lines by now, and the list no longer has it. */
   for (const list of ['q=from:nobody@partner.test', 'q=class:spam']) {
     await site.visit({ at: `messages?${list}&${link}` }, async page => {

@@ -81,32 +81,45 @@ export function useFound(query: Query, range: Range | undefined, limit: number):
   });
 }
 
-/* A message in an address: "93-4711-SERIAL", or "93-i7-SERIAL" without a MID. Its sequence alone would find it only
- * among the listed rows, and only until its next log line. */
-export const openName = ({ sequence, record: { mid, icid, serial } }: StoredRecord) =>
-  `${sequence}-${mid || `i${icid}`}-${serial}`;
+const startOf = (one: StoredRecord) => Date.parse(one.record.start ?? '') || 0;
+
+/* A message in an address: "93-4711-START-SERIAL", or "93-i7-START-SERIAL" without a MID. Its sequence alone would find
+ * it only among the listed rows, and only until its next log line. A gateway can use a MID again, but not at one time. */
+export function openName(one: StoredRecord): string {
+  const { mid, icid, serial } = one.record;
+  return `${one.sequence}-${mid || `i${icid}`}-${startOf(one)}-${serial}`;
+}
+
+/* Lines that arrive late can move a message's start back. */
+const wasThereAt = (one: StoredRecord, at: number) =>
+  startOf(one) === at || (startOf(one) < at && at <= Date.parse(one.record.last));
 
 export interface Story {
   /* The listed row, if there is one. */
   open: StoredRecord | undefined;
   /* The message with its originals and copies, each with its steps. */
   family: StoredRecord[];
+  /* Only other messages have its MID by now. */
+  isGone: boolean;
   reply: Reply<Records>;
 }
 
 export function useStory(name: string | undefined, listed: StoredRecord[]): Story {
   const sequence = Number.parseInt(name ?? '', 10);
   const row = listed.find(one => one.sequence === sequence);
-  const [, hasNoMid, number, serial] = /^\d+-(i?)(\d+)-(.*)$/s.exec(row ? openName(row) : (name ?? '')) ?? [];
+  const [, hasNoMid, number, start, serial] =
+    /^\d+-(i?)(\d+)-(\d+)-(.*)$/s.exec(row ? openName(row) : (name ?? '')) ?? [];
   const mid = hasNoMid ? 0 : Number(number);
   const reply = useSideReply('records.show', serial ? { serial, mid, ...(mid ? {} : { icid: Number(number) }) } : null);
   const all = serial && !reply.isAwaited ? (reply.value?.records ?? []) : [];
-  /* A gateway can use a MID again, and a message's sequence only rises. */
-  const uses = all.filter(one => (one.record.mid ?? 0) === mid).sort((a, b) => a.sequence - b.sequence);
-  const own = uses.find(one => one.sequence >= sequence) ?? uses.at(-1);
+  const uses = all.filter(one => (one.record.mid ?? 0) === mid && one.record.serial === serial);
+  const own = uses.find(one => startOf(one) === Number(start)) ?? uses.find(one => wasThereAt(one, Number(start)));
+  /* A copy or an original belongs to the use of the MID that is nearest in time. */
+  const apart = (a: StoredRecord, b: StoredRecord) => Math.abs(startOf(a) - startOf(b));
   return {
     open: row ?? listed.find(one => one.sequence === own?.sequence) ?? own,
-    family: own && uses.length > 1 ? [own] : all,
+    family: all.filter(one => own && uses.every(use => apart(one, own) <= apart(one, use))),
+    isGone: all.length > 0 && !own,
     reply,
   };
 }

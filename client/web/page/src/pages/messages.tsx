@@ -310,6 +310,7 @@ export function MessagesPage() {
       />
       <Failed reply={reply} />
       {query.open && !open && <Failed reply={story.reply} />}
+      {story.isGone && !open && <p role="alert">{t('linked_gone')}</p>}
       {records.length > 0 && <Offers offers={offers?.filter(one => one.change !== 'browsing')} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">
