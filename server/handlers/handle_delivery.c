@@ -573,17 +573,19 @@ static struct status take_held(struct call *call, const void *result)
 {
     const struct rpc_records *found = result;
     const struct rpc_record *rows = found->records.items;
+    size_t held_count = 0;
+    for (size_t i = 0; i < found->records.count; i++) {
+        const struct delivery *own = held_for(call, &rows[i]);
+        held_count += own != NULL && own->state != DELIVERY_MAYBE_EXPIRED;
+    }
+    if (held_count > 1) {
+        return fail(STATUS_REFUSED,
+                    "several held messages have this MID; choose one in the web interface");
+    }
     for (size_t i = 0; i < found->records.count; i++) {
         const struct delivery *own = held_for(call, &rows[i]);
         if (own == NULL) {
             continue;
-        }
-        for (size_t k = i + 1; k < found->records.count; k++) {
-            const struct delivery *other = held_for(call, &rows[k]);
-            if (other != NULL && other->state != DELIVERY_MAYBE_EXPIRED) {
-                return fail(STATUS_REFUSED,
-                            "several held messages have this MID; choose one in the web interface");
-            }
         }
         if (own->state == DELIVERY_MAYBE_EXPIRED) {
             return fail_as(STATUS_REFUSED, CODED_RELEASE_TOO_OLD(DELIVERY_HOLD_DAYS));

@@ -571,8 +571,12 @@ def test_help_slips_and_widths(c: Checker) -> None:
     c.node.seen = []
     text = shown(c, 80, "audit", "list")
     check_equal(f"fits, in UTF-8: {text}", (max(map(len, text.splitlines())) <= 80, "caf\u00e9" in text), (True, True))
-    check_equal(f"what is cut says so: {text}", "x\u2026" in text, True)
+    check_equal(f"action and reason are whole: {text}", (text.count("x"), text.count("y")), (60, 50))
     check_equal("newest first", c.node.seen[0][1].get("newest_first"), True)
+    long_name = {"audit.list": {"lines": [{**line, "actor": "operator " + "z" * 40}], "next": 0, "freshness": FRESH}}
+    usual, c.node.answers = c.node.answers, long_name
+    check("z\u2026" in shown(c, 80, "audit", "list"), "what is cut says so")
+    c.node.answers = usual
     text = shown(c, 80, "-o", "wide", "audit", "list")
     check_equal(f"all of it: {text}", ("x" * 60 in text, "y" * 50 in text, "192.0.2.1" in text), (True, True, True))
     ran = c.run("piped, all of it", ["audit", "list"], answers=c.node.answers, out=["x" * 60, "192.0.2.1", "caf\u00e9"])

@@ -92,7 +92,7 @@ export function openName(one: StoredRecord): string {
 
 /* Lines that arrive late can move a message's start back. */
 const wasThereAt = (one: StoredRecord, at: number) =>
-  startOf(one) === at || (startOf(one) < at && at <= Date.parse(one.record.last));
+  startOf(one) === at || (startOf(one) < at && at <= Date.parse(one.record.last ?? ''));
 
 export interface Story {
   /* The listed row, if there is one. */
