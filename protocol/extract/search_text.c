@@ -867,8 +867,8 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
     /* "mx1:109" can be nothing else. "ESA1:109" looks like "PO:4711", so only a node that knows ESA1 expands it. */
     struct message_name name;
     const struct slice expanded = message_name_expand(text, arena, &name);
-    if (expanded.size > 0 && !terms->is_stored && looks_like_key(name.gateway, slice_of("1")) &&
-        !search_key_is_near(name.gateway)) {
+    if (expanded.size > 0 && !terms->is_stored && slice_has(name.word, ":") &&
+        looks_like_key(name.gateway, slice_of("1")) && !search_key_is_near(name.gateway)) {
         text = expanded;
     }
     struct token_list list;

@@ -20,6 +20,26 @@ struct steps {
     union list_of_rpc_step list;
 };
 
+/* "451 4.7.1 Greylisted" for "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []". A gateway logs any answer
+ * so, whatever the address. An answer of another form stays as it is. */
+static struct slice server_answer(struct slice logged, struct arena *arena)
+{
+    struct slice rest = logged;
+    (void)slice_take_until(&rest, " ");
+    if (!slice_skip(&rest, "- Unknown address error ('")) {
+        return logged;
+    }
+    const struct slice code = slice_take_until(&rest, "'");
+    const struct slice text =
+        slice_skip(&rest, ", ['") ? slice_take_until(&rest, "'") : (struct slice){0};
+    if (text.size == 0 || !slice_begins(rest, "])")) {
+        return logged;
+    }
+    char *answer = arena_alloc(arena, logged.size, 1);
+    (void)snprintf(answer, logged.size, "%.*s %.*s", SLICE_ARG(code), SLICE_ARG(text));
+    return slice_of(answer);
+}
+
 /* The list stays in the order of time, and what happened at once in the order of adding. */
 static void add_step(struct steps *steps, struct rpc_step step)
 {
@@ -267,6 +287,9 @@ union list_of_rpc_step message_steps(const struct rpc_record *row, struct arena 
                  (struct rpc_step){.at_ms = record->last_ms,
                                    .what = result_outcome_of(record, message_shown_result(record)),
                                    .response = record->response});
+    }
+    for (size_t i = 0; i < steps.list.count; i++) {
+        steps.list.items[i].response = server_answer(steps.list.items[i].response, arena);
     }
     return steps.list;
 }

@@ -11,11 +11,13 @@
 #include <string.h>
 
 #include "appliance/survey.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/text.h"
 #include "base/x509.h"
 #include "catalogue/cluster.h"
 #include "cluster/admission.h"
@@ -30,6 +32,7 @@
 #include "node/view_text.h"
 #include "protocol/answer_words.h"
 #include "store/command.h"
+#include "store/join_refusals.h"
 
 #define TOKEN_TTL_DEFAULT_S 3600
 #define TOKEN_TTL_MIN_S 60
@@ -389,27 +392,47 @@ static void on_refusal_recorded(void *argument, struct status status, struct app
     call_release(call);
 }
 
-/* The same refusal again needs no entry in the log, once the audit has stopped counting. */
+/* A refusal needs no entry in the log once the audit has stopped counting. */
 static bool is_news(struct call *call, struct join_refuse refuse, struct slice refusal)
 {
     struct join_token_view token;
     uint64_t level;
     return !failed(store_join_token(call->daemon->store, &call->arena, refuse.token_id, &token)) &&
            (token.refusal_count < STORE_JOIN_REFUSALS_MAX ||
-            (!failed(store_level(call->daemon->store, &level)) && level >= JOIN_REFUSAL_LEVEL &&
+            (token.refusal_count < JOIN_OTHER_REFUSALS_MAX &&
+             !failed(store_level(call->daemon->store, &level)) && level >= JOIN_REFUSAL_LEVEL &&
              (!slice_equal(token.refusal, refusal) ||
               !slice_equal(token.refused_name, refuse.name))));
 }
 
-/* Only for a caller who has shown that it holds the token. */
+/* A node finds only the reasons of admission_of_self(). Anything else is its claim, and must not read as the leader's. */
+static struct slice own_refusal(struct slice said, struct arena *arena)
+{
+    static const enum refusal own[] = {REFUSAL_ALREADY_MEMBER, REFUSAL_STANDING_JOINING,
+                                       REFUSAL_REGISTERED, REFUSAL_REGISTRATION_IN_DOUBT};
+    for (struct slice rest = said; rest.size > 0;) {
+        const struct slice word = slice_take_until(&rest, " ");
+        bool is_own = false;
+        for (size_t i = 0; i < COUNT(own); i++) {
+            is_own = is_own || slice_equal(word, view_text(arena, "[%s]", refusal_name(own[i])));
+        }
+        if (!is_own) {
+            return view_text(arena, "the node says: %.*s", SLICE_ARG(said));
+        }
+    }
+    return said;
+}
+
+/* Only for a caller who has shown that it holds the token, and has signed its statement. */
 static void refuse_join(struct call *call)
 {
     const struct admit_state *state = call->state;
     char summary[RPC_TEXT_SIZE_MAX + 1];
     admission_summary(&state->admission, &state->obstacles, summary);
     const struct slice refusal = failed(state->failure) ? slice_of(state->failure.message)
-                                 : summary[0] != '\0'   ? slice_of(summary)
-                                                        : state->admit.refusal;
+                                 : summary[0] != '\0'
+                                     ? slice_of(summary)
+                                     : own_refusal(state->admit.refusal, &call->arena);
     const struct command command = {
         .type = COMMAND_JOIN_REFUSE,
         .stamp.comment = slice_cut(refusal, STORE_TEXT_SIZE_MAX),
@@ -513,38 +536,11 @@ static struct status check_room(struct daemon *daemon, struct admit_state *state
     return OK;
 }
 
-struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in)
+/* `status` is that of the node's statement. */
+static struct status examine(struct call *call, struct admit_state *state, struct status status)
 {
-    struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
-    call->state = state;
-    state->admit = *in;
-    /* A node without a good token learns nothing else, and costs no look at a key and no call to the cloud. */
-    const struct slice binding = {.data = call->caller.binding,
-                                  .size = sizeof call->caller.binding};
-    enum refusal reason =
-        admission_of_token(call->daemon->store, &state->admit, binding, clock_now_ms());
-    const bool is_trial = in->check && in->refusal.size == 0;
-    if (reason == REFUSAL_TOKEN_UNKNOWN || (reason != REFUSAL_NONE && is_trial)) {
-        return call_refuse(call, reason);
-    }
-    if (reason != REFUSAL_NONE || in->refusal.size > 0) {
-        admission_add(&state->admission, reason);
-        refuse_join(call);
-        return OK;
-    }
-    if (state->admit.route) {
-        struct rpc_admitted route = {.peer_address = slice_of(call->daemon->config.peer_address)};
-        const struct status status = store_level(call->daemon->store, &route.level);
-        return failed(status) ? status : call_reply(call, &route);
-    }
-    struct status status = verify_statement(call, state);
-    if (failed(status) && !is_trial) {
-        state->failure = status;
-        refuse_join(call);
-        return OK;
-    }
     if (!failed(status)) {
-        status = store_leftovers_unpack(in->leftovers, &call->arena, &state->leftovers);
+        status = store_leftovers_unpack(state->admit.leftovers, &call->arena, &state->leftovers);
     }
     if (!failed(status)) {
         status = admission_of_joiner(call->daemon->store, &state->admit, state->node_id,
@@ -559,4 +555,42 @@ struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in
     }
     join_probe_start(call, &state->admit, &state->obstacles, on_probed);
     return OK;
+}
+
+static struct status reply_route(struct call *call)
+{
+    struct rpc_admitted route = {.peer_address = slice_of(call->daemon->config.peer_address)};
+    const struct status status = store_level(call->daemon->store, &route.level);
+    return failed(status) ? status : call_reply(call, &route);
+}
+
+struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in)
+{
+    struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    call->state = state;
+    state->admit = *in;
+    /* A node without a good token learns nothing else, and costs no look at a key and no call to the cloud. */
+    const struct slice binding = {.data = call->caller.binding,
+                                  .size = sizeof call->caller.binding};
+    enum refusal reason =
+        admission_of_token(call->daemon->store, &state->admit, binding, clock_now_ms());
+    const bool is_trial = in->check && in->refusal.size == 0;
+    if (reason == REFUSAL_TOKEN_UNKNOWN || (reason != REFUSAL_NONE && is_trial)) {
+        return call_refuse(call, reason);
+    }
+    const bool is_refused = reason != REFUSAL_NONE || in->refusal.size > 0;
+    if (state->admit.route && !is_refused) {
+        return reply_route(call);
+    }
+    struct status status = verify_statement(call, state);
+    if (state->statement.size == 0) { /* It is not signed, so nothing of it is stored. */
+        return reason != REFUSAL_NONE ? call_refuse(call, reason) : status;
+    }
+    if (is_refused || (failed(status) && !is_trial)) {
+        admission_add(&state->admission, reason);
+        state->failure = is_refused ? OK : status;
+        refuse_join(call);
+        return OK;
+    }
+    return examine(call, state, status);
 }

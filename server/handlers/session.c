@@ -431,17 +431,23 @@ struct status session_take_call(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     struct rpc_options options = {0};
-    /* Only who may open sessions passes on calls of theirs; of anybody else the option means nothing. */
-    if (call->params.size == 0 ||
-        (call->caller.role != RPC_ROLE_GATEWAY && call->caller.role != RPC_ROLE_ADMIN)) {
+    /* Only who may open sessions passes on calls of theirs. With a certificate of another role, the option means
+     * nothing. Another local user is refused: it may be muster-web, whose own rights a token must not get. */
+    const bool may_pass =
+        call->caller.role == RPC_ROLE_GATEWAY || call->caller.role == RPC_ROLE_ADMIN;
+    if (call->params.size == 0 || (!may_pass && !call->caller.is_local)) {
         return OK;
     }
     struct status status = call_read_options(call, &options);
-    if (!failed(status) && options.session.size == 0) {
+    if (failed(status) ? !may_pass : options.session.size == 0) {
         return OK;
     }
     call->options.session = options.session; /* So that it is wiped, however this ends. */
     call->options.named_errors = options.named_errors;
+    if (!may_pass) {
+        return fail_as(STATUS_UNAUTHORIZED,
+                       CODED_WEB_USER_WRONG(call->row->name, call->caller.actor));
+    }
     if (!failed(status) && daemon->store == NULL) {
         status = fail_as(STATUS_UNREACHABLE, CODED_NODE_CLOSED());
     }

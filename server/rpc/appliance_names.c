@@ -261,9 +261,8 @@ static bool print_serials(void *resolver, struct slice typed, struct buffer *out
 }
 
 /* "mx3:109" can be nothing but a message, so the parser expands it, and mx3 must be an appliance. */
-static bool is_expanded_anyway(struct slice text, struct arena *arena)
+static bool is_expanded_anyway(struct slice word, struct arena *arena)
 {
-    const struct slice word = slice_before_any(text, " \t\r\n");
     struct search_terms terms = {0};
     return !failed(search_terms_parse(word, arena, &terms)) && !slice_equal(terms.plain, word);
 }
@@ -277,7 +276,8 @@ static void expand_message_name(struct resolver *resolver, struct slice *text)
         resolver->status = load_names(resolver);
     }
     if (expanded.size > 0 && (match_names(resolver, name.gateway).count > 0 ||
-                              is_expanded_anyway(*text, &resolver->call->arena))) {
+                              is_expanded_anyway(name.word, &resolver->call->arena))) {
+        replace_field(resolver, &name.gateway); /* Refuses a name that two gateways share. */
         *text = expanded;
         resolver->has_replaced = true;
     }

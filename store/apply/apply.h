@@ -15,9 +15,6 @@
 #include "store/command.h"
 #include "store/store.h"
 
-/* From JOIN_REFUSAL_LEVEL on, a refusal that differs from the token's last one is audited up to this count. */
-#define JOIN_OTHER_REFUSALS_MAX 20
-
 /* What apply needs beside the command. */
 struct apply {
     struct txn *txn;

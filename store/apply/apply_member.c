@@ -15,6 +15,7 @@
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 #include "store/command.h"
+#include "store/join_refusals.h"
 
 /* Removed members are remembered, so that they can be told; beyond so many rows the one removed
  * first is forgotten. */

@@ -18,6 +18,7 @@
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 #include "store/alerts.h"
+#include "store/join_refusals.h"
 #include "store/retention_view.h"
 
 /* Bytes of a recovery's source that fit beside lineage and name; the row of the cluster has it

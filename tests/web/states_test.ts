@@ -415,6 +415,7 @@ test('a node has joined only when it is a member, also if a removed node had its
     await dialog.getByText('1.0 MiB of 4.0 MiB (25%)').waitFor();
     become({ standing: 'member', catching_up: false });
     await dialog.getByText('mx9 has joined the cluster.').waitFor();
+    assert.doesNotMatch(await dialog.innerText(), /Run this|muster2/);
   });
 });
 

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/catalogue.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/answer_words.h"
@@ -42,6 +44,24 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
     return 0;
 }
 
+/* "[registered]" with the sentence of that refusal. A comment that ends with words of its own stays as it is. */
+static struct slice explain_join(struct cli *cli, struct slice comment)
+{
+    struct buffer text = {0};
+    bool is_known = true;
+    for (struct slice rest = comment; is_known && rest.size > 0;) {
+        const struct slice word = slice_take_until(&rest, " ");
+        const struct catalogue_row *row =
+            catalogue_find_member(slice_of("refusal"), slice_strip(word, "[", "]"));
+        is_known = row != NULL && slice_begins(word, "[");
+        buffer_print(&text, "%s%.*s %s", text.size > 0 ? " " : "", SLICE_ARG(word),
+                     is_known ? row->what[LANGUAGE_ENGLISH] : "");
+    }
+    comment = is_known ? arena_copy(&cli->arena, buffer_slice(&text)) : comment;
+    buffer_release(&text);
+    return comment;
+}
+
 static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool continues)
 {
     static const struct column screen[] = {
@@ -61,6 +81,9 @@ static int show_audit(struct cli *cli, union list_of_rpc_audit_line *lines, bool
         char refused[sizeof "refused []" + RPC_TEXT_SIZE_MAX];
         if (rows[i].deed.text.size > 0) {
             rows[i].target = rows[i].deed.text;
+        }
+        if (slice_is(rows[i].command, "join_refuse")) {
+            rows[i].comment = explain_join(cli, rows[i].comment);
         }
         if (audit_line_is_refused(&rows[i])) {
             (void)snprintf(refused, sizeof refused, "refused [%.*s]", SLICE_ARG(rows[i].outcome));

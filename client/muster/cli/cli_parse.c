@@ -388,14 +388,18 @@ static const struct argp_option *make_options(struct cli *cli)
 static const char *make_doc(struct cli *cli)
 {
     struct buffer doc = {0};
-    buffer_print(&doc, "%s\n\nExample:", cli->command->summary);
+    const char *summary = cli->command->summary;
+    const char *fields = strstr(summary, " Fields:"); /* So long a list would bury the example. */
+    const size_t first = fields != NULL ? (size_t)(fields - summary) : strlen(summary);
+    buffer_print(&doc, "%.*s\n\nExample:", (int)first, summary);
     for (const char *line = cli->command->example; *line != '\0';) {
         const size_t size = strcspn(line, "\n");
         buffer_print(&doc, "\n  %s %.*s", line[0] == ' ' ? " " : "$", (int)size, line);
         line += size + (line[size] == '\n');
     }
+    buffer_print(&doc, "\v%s%s", fields != NULL ? fields + 1 : "", fields != NULL ? "\n\n" : "");
     buffer_print(
-        &doc, "\vEvery command also takes -o (--output) table|wide|json|csv, --socket, --address, "
+        &doc, "Every command also takes -o (--output) table|wide|json|csv, --socket, --address, "
               "--certificate, --key, --ca, --timeout, --stale and --comment. See: muster help all");
     buffer_append(&doc, "", 1);
     const char *text = arena_copy(&cli->arena, buffer_slice(&doc)).data;

@@ -12,6 +12,7 @@
 
 #include "base/text.h"
 #include "cli_output.h"
+#include "protocol/message_name.h"
 #include "protocol/pivot.h"
 #include "protocol/search_terms.h"
 
@@ -99,6 +100,26 @@ static bool is_only_key(struct slice key)
            slice_is(key, "subject") || slice_is(key, "sha256");
 }
 
+static bool is_word(const char *text)
+{
+    return text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-")] == '\0';
+}
+
+/* `size matters` and `delivery failed`: the key is an ordinary word, and cannot have that value. */
+static bool is_phrase(const struct cli *cli)
+{
+    const struct slice key = cli_argument(cli, 0);
+    if (cli->argument_count != 2 || !is_word(cli->arguments[1]) ||
+        !(slice_is(key, "size") || slice_is(key, "delay") || slice_is(key, "delivery") ||
+          slice_is(key, "recipients"))) {
+        return false;
+    }
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    return !slice_is(key, "delivery") ||
+           !record_key_normalise(RECORD_KEY_DELIVERY, cli_argument(cli, 1), room, &normal);
+}
+
 /* `policy update` is a pair, and `policy update required` a text. `sender ann sbject x` and `domain a.example sbject x`
  * are mistyped pairs, because they have more than ordinary words. `reason` alone stays a text, as before it was a key. */
 static bool has_pairs(const struct cli *cli)
@@ -110,7 +131,7 @@ static bool has_pairs(const struct cli *cli)
     if (cli->argument_count == 1) {
         return key_row_get(kind)->level < MESSAGE_ROUTE_LEVEL;
     }
-    bool is_paired = cli->argument_count % 2 == 0;
+    bool is_paired = cli->argument_count % 2 == 0 && !is_phrase(cli);
     bool has_value = false;
     for (size_t i = 1; i < cli->argument_count; i++) {
         is_paired = is_paired && (i % 2 == 1 || is_key(cli, i));
@@ -170,6 +191,14 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
     if (failed(status)) {
         return refuse(cli, status);
     }
+    /* The parser has made "serial:mx1 mid:109" of "mx1:109". Unlike a text, this field takes only one gateway. */
+    struct message_name name;
+    if (search->serial.size == 0 &&
+        message_name_expand(search->value, &cli->arena, &name).size > 0 &&
+        slice_has(name.word, ":") &&
+        memmem(terms.plain.data, terms.plain.size, name.word.data, name.word.size) == NULL) {
+        search->serial = name.gateway;
+    }
     search->value = terms.plain;
     if (terms.plain.size == 0 && (terms.since.size > 0 || terms.until.size > 0)) {
         search->key = (struct slice){0};
@@ -197,4 +226,41 @@ bool record_search_read(struct cli *cli, struct rpc_search *search)
         return false;
     }
     return true;
+}
+
+/* The field that a word is, or nearly is. Empty if there is none. */
+static struct slice field_meant(struct slice word)
+{
+    for (struct slice rest = slice_of(SEARCH_TEXT_KEYS KEY_PAIR_NAMES); rest.size > 0;) {
+        const struct slice key = slice_take_until(&rest, " ");
+        if (slice_equal_caseless(word, key) || (key.size > 2 && search_is_slip(word, key))) {
+            return key;
+        }
+    }
+    return (struct slice){0};
+}
+
+static bool is_operator(const char *word)
+{
+    return strcasecmp(word, "or") == 0 || strcasecmp(word, "and") == 0 ||
+           strcasecmp(word, "not") == 0;
+}
+
+bool record_search_read_strictly(struct cli *cli, struct rpc_search *search)
+{
+    for (size_t i = 0; i + 1 < cli->argument_count && !has_pairs(cli); i++) {
+        const char *word = cli->arguments[i];
+        const char *value = cli->arguments[i + 1];
+        const struct slice field = field_meant(slice_of(word));
+        if (is_word(word) && !is_operator(word) && !is_operator(value) &&
+            (field.size > 0 || (i == 0 && strpbrk(value, "@./") != NULL))) {
+            const char *safe = output_safe(&cli->arena, slice_of(value));
+            const struct slice name = field.size > 0 ? field : slice_of("FIELD");
+            (void)cli_usage(
+                cli, "write %.*s:%.80s for the field, or '%.40s %.80s' in quotes for the words",
+                SLICE_ARG(name), safe, word, safe);
+            return false;
+        }
+    }
+    return record_search_read(cli, search);
 }

@@ -18,4 +18,7 @@
 /* The search of the arguments, --serial, --since and --until. False after saying what is wrong. */
 bool record_search_read(struct cli *cli, struct rpc_search *search);
 
+/* The same for a search that is stored or acted on. It refuses words that look like a mistyped KEY VALUE. */
+bool record_search_read_strictly(struct cli *cli, struct rpc_search *search);
+
 #endif

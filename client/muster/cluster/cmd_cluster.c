@@ -173,10 +173,14 @@ static int run_cluster_remove(struct cli *cli)
     struct connection_error error;
     int exit_code = 0;
     stranded_warn(cli, removal.name);
-    if (!cli_confirm(
-            cli, &exit_code, "Node %.64s will be removed from the cluster.%s", cli->arguments[0],
-            removal.force ? " It will not be contacted, and data that only it has will be lost."
-                          : "")) {
+    if (!cli_confirm(cli, &exit_code,
+                     "Node %.64s will be removed from the cluster. When it learns of this, it "
+                     "erases its records and takes no more logs. "
+                     "Afterwards, change the passwords and keys that it could read.%s",
+                     cli->arguments[0],
+                     removal.force
+                         ? " It will not be contacted, and data that only it has will be lost."
+                         : "")) {
         return exit_code;
     }
     if (!failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error)) &&

@@ -15,6 +15,7 @@
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
+#include "cmd_quarantine.h"
 #include "cmd_records_search.h"
 #include "cmd_removal.h"
 #include "contain_question.h"
@@ -403,9 +404,12 @@ static int run_case_contain(struct cli *cli)
                                                              .of_case = true})
                    : cli_usage(cli, "give a search, or only --case N for the mail of a case");
     }
-    return record_search_read(cli, &search)
-               ? cmd_contain(cli, (struct rpc_campaign_query){.search = search})
-               : CLI_EXIT_USAGE;
+    if (!record_search_read_strictly(cli, &search)) {
+        return CLI_EXIT_USAGE;
+    }
+    const int exit_code = cmd_quarantine_refuse_reused(cli, &search);
+    return exit_code != 0 ? exit_code
+                          : cmd_contain(cli, (struct rpc_campaign_query){.search = search});
 }
 
 const struct cli_command contain_commands[] = {

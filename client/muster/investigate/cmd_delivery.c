@@ -7,6 +7,7 @@
 
 #include "appliance_label.h"
 #include "base/array.h"
+#include "base/text.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -105,6 +106,13 @@ static int run_delivery_search(struct cli *cli)
     if ((search.text.size > 0) == (search.from.size + search.to.size > 0)) {
         return cli_usage(cli, "give either an address or Message-ID, or --from, --to or both");
     }
+    struct message_name name;
+    if (message_name_expand(search.text, &cli->arena, &name).size > 0 &&
+        !slice_has(name.gateway, "@")) {
+        return cli_usage(cli,
+                         "this search takes an address or a Message-ID; a name such as mx1:4711 "
+                         "is for `muster delivery ask` and `muster records show`");
+    }
     int exit_code = cli_call(cli, RPC_DELIVERY_SEARCH, &search, &found);
     if (exit_code != 0) {
         return exit_code;
@@ -126,6 +134,11 @@ static int run_delivery_search(struct cli *cli)
     return exit_code;
 }
 
+struct request_row {
+    struct rpc_release request; /* First. */
+    struct slice name;
+};
+
 static int show_requests(struct cli *cli, const union list_of_rpc_release *requests)
 {
     const struct rpc_release *all = requests->items;
@@ -135,14 +148,30 @@ static int show_requests(struct cli *cli, const union list_of_rpc_release *reque
                           output_safe(&cli->arena, all[i].danger.text));
         }
     }
-    static const struct column columns[] = {
-        {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_AGE},
-        {"MID", "mid", COLUMN_WHOLE},     {"FROM", "sender", COLUMN_ADDRESS},
-        {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_WHOLE},
-        {"BY", "done_by", COLUMN_TEXT},   {"REASON", "reason", COLUMN_WRAPPED},
+    const bool is_fitted = output_is_fitted(cli);
+    const struct rpc_appliances known =
+        is_fitted ? appliance_list(cli) : (struct rpc_appliances){0};
+    struct request_row *rows = arena_alloc(&cli->arena, requests->count, sizeof *rows);
+    for (size_t i = 0; i < requests->count; i++) {
+        const struct slice mid = record_text(cli, "%llu", (unsigned long long)all[i].mid);
+        rows[i] =
+            (struct request_row){all[i], appliance_message_name(cli, &known, all[i].serial, mid)};
+    }
+    const struct codec_field name = CODEC_FIELD(struct request_row, 1, name, CODEC_TEXT, 0);
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec = output_extend(&rpc_release_codec, &name, 1, sizeof *rows, fields);
+    const struct column columns[] = {
+        {"ALERT", "alert", COLUMN_TEXT},
+        {"ASKED", "asked_ms", COLUMN_AGE},
+        {is_fitted ? "MESSAGE" : "MID", is_fitted ? "name" : "mid", COLUMN_WHOLE},
+        {"FROM", "sender", COLUMN_ADDRESS},
+        {"TO", "recipient", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_WHOLE},
+        {"BY", "done_by", COLUMN_TEXT},
+        {"REASON", "reason", COLUMN_WRAPPED},
     };
-    return output_list(cli, &rpc_release_codec, &requests->any, columns, COUNT(columns),
-                       "Nobody has asked for a release.");
+    return output_list(cli, &codec, &(struct codec_list){rows, requests->count}, columns,
+                       COUNT(columns), "Nobody has asked for a release.");
 }
 
 static int run_delivery_ask(struct cli *cli)

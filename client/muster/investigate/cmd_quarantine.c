@@ -19,8 +19,11 @@
 #include "protocol/campaign.h"
 #include "protocol/message_name.h"
 #include "protocol/record_email.h"
+#include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/remedy.h"
 #include "remedy_call.h"
+#include "result_text.h"
 
 /* The arguments and options of a search. False after saying what is wrong. */
 static bool read_search(struct cli *cli, struct rpc_quarantine_search *out)
@@ -150,32 +153,102 @@ static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, s
     }
 }
 
-/* The search for the one logged message of this name. A gateway uses its MIDs again after a reset. The exit code. */
-static int find_logged(struct cli *cli, struct message_name name, struct rpc_search *search)
+/* A gateway uses its MIDs again after a reset. `*out` is the only use in the period, or NULL. The exit code. */
+static int find_use(struct cli *cli, const struct rpc_records *found, uint64_t mid,
+                    const struct rpc_search *search, const struct rpc_record **out)
 {
+    *out = NULL;
+    for (size_t i = 0; i < found->records.count; i++) {
+        const struct rpc_record *row = &found->records.items[i];
+        const uint64_t at_ms = message_arrival_ms(&row->record);
+        if (row->record.mid != mid || at_ms < search->since_ms ||
+            (search->until_ms != 0 && at_ms > search->until_ms)) {
+            continue;
+        }
+        if (*out != NULL) {
+            return cli_explain_status(
+                cli, fail(STATUS_REFUSED,
+                          "the gateway has used this MID for several messages\nChoose "
+                          "one with --since and --until; `muster records show` has their times."));
+        }
+        *out = row;
+    }
+    return 0;
+}
+
+int cmd_quarantine_refuse_reused(struct cli *cli, const struct rpc_search *search)
+{
+    struct message_name name;
     struct rpc_records found = {0};
-    const int exit_code =
-        cli_call(cli, RPC_RECORDS_SHOW,
-                 &(struct rpc_message){.mid = name.mid, .serial = name.gateway}, &found);
-    size_t count = 0;
-    for (size_t i = 0; exit_code == 0 && i < found.records.count; i++) {
-        const struct message_record *record = &found.records.items[i].record;
-        const uint64_t at_ms = message_arrival_ms(record);
-        if (record->mid == name.mid && at_ms >= search->since_ms &&
-            (search->until_ms == 0 || at_ms <= search->until_ms)) {
-            search->serial = record->serial;
-            count++;
+    struct connection_error error;
+    const struct rpc_record *row;
+    /* "PO:4711" is a value, and the search itself refuses a wrong gateway. */
+    if (cli->argument_count != 1 ||
+        message_name_expand(cli_argument(cli, 0), &cli->arena, &name).size == 0 ||
+        name.word.size != cli_argument(cli, 0).size ||
+        failed(cli_try(cli, RPC_RECORDS_SHOW,
+                       &(struct rpc_message){.mid = name.mid, .serial = name.gateway}, &found,
+                       &error))) {
+        return 0;
+    }
+    return find_use(cli, &found, name.mid, search, &row);
+}
+
+static bool leads_to(const struct message_record *original, const struct message_record *copy)
+{
+    bool leads = false;
+    for (size_t i = 0; i < original->relations.count && !leads; i++) {
+        leads = message_leads_to(original, &original->relations.items[i], copy);
+    }
+    return leads;
+}
+
+/* What became of a message that is not held, and under which names it went on. Empty if the log has it as held. */
+static struct slice fate_of(struct cli *cli, const struct rpc_records *found,
+                            const struct rpc_record *row, struct slice gateway)
+{
+    for (size_t i = 0; i < row->results.count; i++) {
+        const struct slice state = row->results.items[i].state;
+        if (slice_is(state, "held") || slice_is(state, "maybe_held")) {
+            return (struct slice){0};
         }
     }
+    const struct slice word = result_word(cli, row);
+    struct slice fate =
+        record_text(cli, "the message is not held; its result is: %.*s", SLICE_ARG(word));
+    for (size_t i = 0; i < found->records.count; i++) {
+        const struct rpc_record *copy = &found->records.items[i];
+        if (leads_to(&row->record, &copy->record)) {
+            const struct slice next = result_word(cli, copy);
+            fate = record_text(cli, "%.*s; it went on as %.*s:%llu (%.*s)", SLICE_ARG(fate),
+                               SLICE_ARG(gateway), (unsigned long long)copy->record.mid,
+                               SLICE_ARG(next));
+        }
+    }
+    return fate;
+}
+
+/* The search for the one logged message of this name. The exit code. */
+static int find_logged(struct cli *cli, struct message_name name, struct rpc_search *search,
+                       struct slice *fate)
+{
+    struct rpc_records found = {0};
+    const struct rpc_record *row = NULL;
+    int exit_code =
+        cli_call(cli, RPC_RECORDS_SHOW,
+                 &(struct rpc_message){.mid = name.mid, .serial = name.gateway}, &found);
+    exit_code = exit_code != 0 ? exit_code : find_use(cli, &found, name.mid, search, &row);
+    if (exit_code != 0 || row == NULL) {
+        return exit_code != 0
+                   ? exit_code
+                   : cli_explain_status(
+                         cli, fail(STATUS_REFUSED, "no message in this period has that name"));
+    }
+    search->serial = row->record.serial;
     search->key = slice_of("mid");
     search->value = record_text(cli, "%llu", (unsigned long long)name.mid);
-    const char *words =
-        count == 0 ? "no message in this period has that name"
-                   : "the gateway has used this MID for several messages\nChoose "
-                     "one with --since and --until; `muster records show` has their times.";
-    return exit_code != 0 || count == 1
-               ? exit_code
-               : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
+    *fate = fate_of(cli, &found, row, name.gateway);
+    return 0;
 }
 
 /* The message's only held copy, if the node is sure of it. Otherwise NULL, and `*why` says why. */
@@ -212,7 +285,8 @@ static int find_copy(struct cli *cli, struct message_name name,
     struct rpc_campaign_query query = {
         .search = {.since_ms = search->since_ms, .until_ms = search->until_ms}};
     struct rpc_campaign_plan plan = {0};
-    int exit_code = find_logged(cli, name, &query.search);
+    struct slice fate = {0};
+    int exit_code = find_logged(cli, name, &query.search, &fate);
     if (exit_code == 0) {
         exit_code = remedy_call(cli, RPC_CASE_PLAN, &query, &plan);
     }
@@ -222,6 +296,9 @@ static int find_copy(struct cli *cli, struct message_name name,
         *search = taken->search;
         *out = (struct rpc_quarantine_message){.id = taken->id, .serial = query.search.serial};
         return 0;
+    }
+    if (exit_code == 0 && fate.size > 0) {
+        return cli_explain_status(cli, fail(STATUS_REFUSED, "%.*s", SLICE_ARG(fate)));
     }
     const char *remedy = "\nGive QUARANTINE APPLIANCE NUMBER from `muster quarantine search`.";
     return exit_code != 0 ? exit_code

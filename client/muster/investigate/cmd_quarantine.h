@@ -17,4 +17,7 @@ int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quara
 #define CMD_OPTION_FALSE_POSITIVE                                                                  \
     CLI_FLAG("--false-positive", "Release it although muster calls it dangerous; this is audited")
 
+/* Refuses an argument such as "mx1:109" if several messages in the search's period have that name. The exit code. */
+int cmd_quarantine_refuse_reused(struct cli *cli, const struct rpc_search *search);
+
 #endif

@@ -457,6 +457,12 @@ static int run_records_search(struct cli *cli)
         return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
     search.hide_browsing = output_is_fitted(cli);
+    /* Only a text hides web requests, and `subject invoice` must show what `subject:invoice` does. */
+    if (search.hide_browsing && slice_is(search.key, "subject") && search.also.count == 0 &&
+        slice_before_any(search.value, " \"*,:()").size == search.value.size) {
+        search.key = slice_of(SEARCH_KEY_QUERY);
+        search.value = record_text(cli, "subject:%.*s", SLICE_ARG(search.value));
+    }
     int exit_code = find_records(cli, &search, &records);
     if (exit_code == 0 && !records.more) {
         /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */

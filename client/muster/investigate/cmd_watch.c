@@ -41,7 +41,7 @@ static bool read_search(struct cli *cli, struct slice *out)
     cli->argument_count--;
     memmove((void *)cli->arguments, (const void *)(cli->arguments + 1),
             cli->argument_count * sizeof *cli->arguments);
-    if (!record_search_read(cli, &search)) {
+    if (!record_search_read_strictly(cli, &search)) {
         return false;
     }
     if (!slice_equal(search.key, slice_of(SEARCH_KEY_QUERY))) {

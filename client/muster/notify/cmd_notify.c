@@ -380,7 +380,7 @@ static void add_matches(struct cli *cli, union list_of_rpc_problem *problems)
     struct rpc_problem *all = arena_alloc(&cli->arena, end + 1, sizeof *all);
     struct rpc_search search;
     struct rpc_records page = {0};
-    if (!record_search_read(cli, &search)) {
+    if (!record_search_read_strictly(cli, &search)) {
         return;
     }
     search.each_revision = true;
@@ -670,7 +670,7 @@ static int run_notify_watch(struct cli *cli)
 {
     struct notifier notifier;
     struct rpc_search search;
-    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
+    if (!read_options(cli, &notifier) || !record_search_read_strictly(cli, &search)) {
         return CLI_EXIT_USAGE;
     }
     struct status status = load_state(&notifier);
@@ -695,7 +695,7 @@ static int run_notify_once(struct cli *cli)
 {
     struct notifier notifier;
     struct rpc_search search;
-    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
+    if (!read_options(cli, &notifier) || !record_search_read_strictly(cli, &search)) {
         return CLI_EXIT_USAGE;
     }
     if (notifier.path == NULL) {

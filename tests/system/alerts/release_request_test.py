@@ -72,6 +72,18 @@ def test_a_name_leads_to_one_message(world: World, node: Node, feed: Feed) -> No
     node.muster("quarantine", "release", "OTHER:1", *act, expect=3)
     node.muster("quarantine", "release", "esa1:1", *act)
     assert gateway.state()["released"] == [101]
+    contains(node.muster("case", "contain", "esa1:2", *act, expect=3), "several messages")
+    feed.mail("MX", lines(5, "ann", DELIVERED, subject=MARK))
+    contains(node.muster("quarantine", "release", "esa1:5", *act, expect=3), "its result is: delivered")
+    for words in (["esa1\uff1a5"], ["result:delivered", "esa1:5"]):
+        contains(node.muster("records", "search", *words), "ann@corp.example")
+    contains(node.muster("delivery", "search", "esa1:5", expect=2), "takes an address")
+    for serial, name in (("T", "mx2.tokyo"), ("O", "mx2.osaka")):
+        Appliance(world, name, serial).add_rest(node)
+        feed.mail(serial, lines(9, "ann", HELD, subject=MARK))
+    contains(node.muster("case", "contain", "mx2:9", *act, expect=2), "several appliances")
+    with pytest.raises(RpcError, match="several appliances"):
+        node.call("records.search", {"key": "query", "value": "mx2:9"})
 
 
 def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:

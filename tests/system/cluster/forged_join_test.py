@@ -184,6 +184,17 @@ def test_one_refusal_names_every_reason(site: Forging) -> None:
                 (20, "n15 (further refusals with this token are not recorded)"))
     assert "[token_for_other]" in taken.muster("cluster", "token", "list")
 
+    def refusal(asked):
+        with pytest.raises(RpcError):
+            site.ask(taken, asked)
+        return next(one.get("refusal") for one in site.cluster.call("cluster.token.list")["tokens"]
+                    if one["token_id"] == asked["token_id"])
+    check_equal("past the cap", refusal({**admit, "check": True, "refusal": "[registered]"}), "[token_for_other]")
+    claim = {**site.joiner.admit(site.token()), "check": True, "refusal": "[registered]"}
+    check_equal("unsigned", refusal({**claim, "name": "mx9"}), None)
+    check_equal("its own reason", refusal(claim), "[registered]")
+    check_equal("a claim", refusal({**claim, "refusal": "[registered] run x"}), "the node says: [registered] run x")
+
 
 def test_it_admits_a_registration(site: Forging) -> None:
     """What the joiner's own checks and lock would have kept from being said at all."""

@@ -614,6 +614,12 @@ def test_words_are_a_search_unless_they_are_pairs(c: Checker) -> None:
         c.run(typed, ["records", "search", *typed.split()], answers=answers)
         check_equal(typed, (c.node.seen[0][1]["key"], c.node.seen[0][1]["value"]), asked)
     c.run("a mistyped key", ["records", "search", "sender", "ann", "sbject", "x"], code=2, err=["subject"])
+    for typed in ("delivery failed", "size matters"):
+        c.run(typed, ["records", "search", *typed.split()], answers=answers)
+        check_equal(typed, c.node.seen[0][1]["value"], typed)
+    for words, field in (("recipent u@corp.example", "recipient:u@"), ("to ceo@corp.example", "to:ceo@")):
+        for command in (["watch", "add", "w"], ["case", "contain"]):
+            c.run(words, [*command, *words.split()], code=2, err=[field, f"'{words}'"])
     for typed in ("mx1:109 or from:ann", "not mx1:109"):
         c.run(typed, ["records", "search", *typed.split()], code=2)
 

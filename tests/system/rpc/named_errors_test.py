@@ -9,7 +9,7 @@ import socket
 import pytest
 
 from testenv.cluster import Cluster, Node, World
-from testenv.page import Browser, begin, make_people, password_of
+from testenv.page import Browser, begin, make_people, new_script, password_of
 from testenv.rpc import RpcError, Unpacker, pack
 from testenv.wait import check_equal, wait_for
 
@@ -62,12 +62,15 @@ def through_page(admin: Browser) -> None:
 def test_a_wrong_web_user_is_named(node: Node, page: Browser) -> None:
     """Not 401, which the page takes for a wrong password."""
     make_people(node)
+    script = new_script(node, page.address, "desk", "helpdesk")
     node.stop()
     node.settings["web_user"] = "daemon"
     node.start()
     wait_for("muster-web has the node again", lambda: page.sign_in("adam")[0] != 503, 30)
     status, answer = page.sign_in("adam")
     check_equal("a wrong web_user", (status, "web_user" in answer["message"]), (403, True))
+    status, answer = script.call("audit.list", {})
+    check_equal("and a token", (status, "web_user" in answer["message"]), (403, True))
 
 
 def test_names_reach_those_who_ask_for_them(world: World) -> None:

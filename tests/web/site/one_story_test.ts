@@ -118,7 +118,7 @@ test('one story: a link opens its message, whose timeline has the steps of the t
         column(steps, 'TIME').map(at => Date.parse(`${at}+01:00`)),
       );
       for (const told of [shown, steps.split('\r\n')]) {
-        assert.equal(told.filter(line => /pending.*451.*Greylisted/.test(line)).length, 2);
+        assert.equal(told.filter(line => /pending.*451 4\.7\.1 Greylisted/.test(line)).length, 2);
         assert.equal(told.filter(line => /rewritten as (MID )?2/i.test(line)).length, 1);
       }
       assert.match(shown.at(-1) ?? '', /^17 Dec/);

@@ -73,7 +73,9 @@ function commentText({ command, comment, comment_coded }: AuditLine): string {
     return comment_coded?.code ? codedText(comment_coded) : comment;
   }
   const { reasons, detail } = joinRefusal(comment, comment_coded);
-  return [...reasons.map(one => one.text), detail].join(' ').trim();
+  /* The detail says the same, and names the appliance. */
+  const others = reasons.filter(one => !detail || one.refusal !== 'seen_registered');
+  return [...others.map(one => one.text), detail].join(' ').trim();
 }
 
 /* "saved the API client main", or "tried to save ..." if it was refused. A line without a code is shown as it is stored. */

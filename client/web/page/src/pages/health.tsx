@@ -92,7 +92,7 @@ function troubleOf(status: ClusterStatus): { dot: string; text: string } | undef
 export function TroubleSign() {
   const trouble = cluster.value && troubleOf(cluster.value);
   return trouble && (trouble.dot === 'b' || atLeast('admin')) ? (
-    <a class="row hide health" href={address('overview')}>
+    <a class="row health" href={address('overview')}>
       <span class={`dot ${trouble.dot}`} />
       {trouble.text}
     </a>

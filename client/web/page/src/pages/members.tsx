@@ -207,7 +207,7 @@ function AddMachine({ onClose }: { onClose: () => void }) {
     return (
       <Dialog
         key="token"
-        title={t('add_machine_type', { name })}
+        title={joined ? t('add_machine') : t('add_machine_type', { name })}
         ok={t('close')}
         only
         onOk={async () => {}}
@@ -222,16 +222,20 @@ function AddMachine({ onClose }: { onClose: () => void }) {
           <Awaited name={name} id={made.token_id} />
         )}
         {!joined && arrival?.catching_up && <Transfer member={arrival} />}
-        <Command text={` muster cluster join --yes --token-file - <<'END'\n${made.token}\nEND\n`} />
-        <p>{t('add_machine_setup')}</p>
-        <Command text="muster setup --join -" />
-        <p>
-          <Button icon="copy" onPress={() => copy(made.token)}>
-            {t('copy_token')}
-          </Button>
-        </p>
-        <p>{t('add_machine_first')}</p>
-        <Command text="muster registration deregister" />
+        {!joined && (
+          <>
+            <Command text={` muster cluster join --yes --token-file - <<'END'\n${made.token}\nEND\n`} />
+            <p>{t('add_machine_setup')}</p>
+            <Command text="muster setup --join -" />
+            <p>
+              <Button icon="copy" onPress={() => copy(made.token)}>
+                {t('copy_token')}
+              </Button>
+            </p>
+            <p>{t('add_machine_first')}</p>
+            <Command text="muster registration deregister" />
+          </>
+        )}
       </Dialog>
     );
   }
@@ -279,6 +283,7 @@ function Remove({ member, onClose }: { member: Member; onClose: () => void }) {
       }}
       onClose={onClose}
     >
+      <p>{t('remove_secrets')}</p>
       {raisesLevel && <p class="note warn">{t('remove_raises_level')}</p>}
     </Dialog>
   );

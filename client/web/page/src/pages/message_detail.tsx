@@ -191,6 +191,11 @@ export function Message({ of, story, onClose }: { of: StoredRecord; story: Story
           ])}
         </dl>
         {record.cut && <p class="help">{t('record_cut')}</p>}
+        <div>
+          <h2>{t('happened')}</h2>
+          <Failed reply={story.reply} />
+          <Timeline of={of} family={story.family} />
+        </div>
         {(record.observables?.length ?? 0) > 0 && (
           <div>
             <div class="row">
@@ -209,11 +214,6 @@ export function Message({ of, story, onClose }: { of: StoredRecord; story: Story
             ))}
           </div>
         )}
-        <div>
-          <h2>{t('happened')}</h2>
-          <Failed reply={story.reply} />
-          <Timeline of={of} family={story.family} />
-        </div>
         <Evidence of={of} />
       </div>
     </section>

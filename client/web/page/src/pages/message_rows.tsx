@@ -135,8 +135,10 @@ export function MailRows({ records, open, showsFiles }: RowsProps & { showsFiles
     const recipient = firstRecipient(record);
     return (
       <>
-        <td class="cut">
-          <Foreign text={senderOf(record)} />
+        <td class="cut keeps-end">
+          <span dir="ltr">
+            <Foreign text={senderOf(record)} />
+          </span>
         </td>
         <td class="cut" data-label={recipient && '→'}>
           <Foreign text={recipient} />

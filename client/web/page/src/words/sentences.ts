@@ -709,9 +709,10 @@ export const sentences = {
     'This is the last member that keeps the cluster’s feature level. Without it the feature level rises, and no node can go back to the older version. To prevent that, first set hold_level on another member.',
     'クラスタのレベルを維持している最後のメンバーです。削除するとレベルが上がり、どのノードも以前のバージョンに戻せなくなります。避けるには、先に別のメンバーに hold_level を設定してください。',
   ],
-  remove_about: [
-    'The node leaves the cluster and becomes standalone. Its copy of the cluster’s secrets is erased.',
-    'ノードはクラスタを離れて単独になり、クラスタの秘密情報は消去されます。',
+  remove_about: ['The node leaves the cluster and becomes standalone.', 'ノードはクラスタを離れて単独になります。'],
+  remove_secrets: [
+    'When it learns of this, it erases its records and secrets, and takes no more logs. Afterwards, change the passwords and keys that it could read.',
+    'ノードは削除を検知すると、レコードと秘密情報を消去し、ログを受け付けなくなります。削除後に、このノードが参照できたパスワードと鍵を変更してください。',
   ],
   remove_dead: [
     'The node is unreachable. It will be removed by force, and must join again to come back.',
