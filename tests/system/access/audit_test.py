@@ -70,7 +70,8 @@ def who(cluster, world):
           f"from where: {lines}")
     leader.muster("user", "add", "vera", "viewer", "--directory", world.directory)
     check("the user vera with the role viewer" in leader.muster("audit", "list"), "the role of a new user")
-    check("another name" in leader.muster("user", "add", "root", "viewer", "--directory", world.directory, expect=USAGE),
+    check("another name" in leader.muster("user", "add", "root", "viewer", "--directory", world.directory,
+                                          expect=USAGE),
           "a user named root")
     files = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
     before = verified(leader)["lines"]

@@ -117,7 +117,9 @@ class Refusals:
         audit = self.cluster.call("audit.list", {"limit": 1000})["lines"]
         asked = self.cloud.lists_asked()
         self.refused_without_trace(x, "is registered with Cisco XDR on its own", token)
-        check_equal("audit lines of the cluster", self.cluster.call("audit.list", {"limit": 1000})["lines"], audit)
+        news = self.cluster.call("audit.list", {"limit": 1000})["lines"][len(audit):]
+        check_equal("new audit lines", [(line["command"], line["target"], line["comment"]) for line in news],
+                    [("join_refuse", "x", "[registered]")])
         check_equal("questions to the cloud", self.cloud.lists_asked(), asked)
         self.checked(x, token, "registered with Cisco XDR on its own")
         x.connector.ask("POST", "/sim/faults", call="delete", count=1000)

@@ -111,7 +111,7 @@ def description(admin: Script) -> None:
     methods = [path.removeprefix("/api/v1/call/") for path in document["paths"] if "/call/" in path]
     check_equal("the session", faults(document["paths"]["/api/v1/session"]["get"]["responses"]["200"],
                                       admin.ask("GET", "/api/v1/session")[2]), [])
-    check_equal("the downloads", sum("/file/" in path for path in document["paths"]), 6)
+    check_equal("the downloads", sum("/file/" in path for path in document["paths"]), 7)
     check_equal("the servers", document["servers"], [{"url": "/"}])
     check(faults(document["paths"]["/api/v1/call/export.select"]["post"]["requestBody"], {"only": "spam"}), "an enum")
     check_equal("the methods", sorted(methods), sorted(admin.ask("GET", "/api/v1/session")[2]["methods"]))
