@@ -129,6 +129,8 @@ static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
     for (size_t i = 0; i < count && !has_ended(finding); i++) {
         struct record_row row;
         if (record_row_get(finding->txn, sequences[i], &row)) {
+            /* Mail with many keys often passes its filter by chance. That must not make a probe give up. */
+            finding->effort += finding->trusts_index ? EFFORT_OF_RECORD : 0;
             consider(finding, sequences[i], &row);
         }
     }

@@ -6,6 +6,7 @@
 #include "copy_scans.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/array.h"
 #include "base/number.h"
@@ -19,17 +20,35 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_route.h"
 #include "protocol/record_verdict.h"
-#include "store/find_applied.h"
 
-/* A step ends after the original with which it has read so many bytes. */
+/* A step ends after the original, or the copy of one, with which it has read so many bytes. */
 #define STEP_SIZE ((size_t)512 << 10U)
 
-/* Bytes that are read for one original and its copies; further copies are left out. */
-#define FAMILY_SIZE_MAX ((size_t)4 << 20U)
+/* Bytes that are read of one message's revisions. */
+#define MESSAGE_SIZE_MAX ((size_t)4 << 20U)
+
+/* The message of a split whose scan tells most, and how much the least tells. */
+struct sharing {
+    uint64_t best_mid;
+    size_t best_rank;
+    size_t lowest_rank;
+};
+
+/* How far one use of an original's MID has been examined. It first shares malware, and then passes its scans on. */
+struct progress {
+    /* The start of that use, or 0 if no step has paused. */
+    uint64_t start_ms;
+    bool has_shared;
+    struct sharing sharing;
+    struct successor_cursor cursor;
+};
 
 struct original {
     struct slice serial;
     uint64_t mid;
+    /* Beside the copies that its record lists, only this one may lack a scan. With 0, any may. */
+    uint64_t copy_mid;
+    struct progress progress;
 };
 
 /* The stored parts with one serial and MID, from the highest revision down. */
@@ -38,22 +57,34 @@ struct revisions {
     size_t count;
 };
 
-static void add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid)
+static void add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid,
+                        uint64_t copy_mid)
 {
-    const struct original original = {serial, mid};
+    const struct original original = {.serial = serial, .mid = mid, .copy_mid = copy_mid};
     if (mid != 0) {
         buffer_append(&scans->waiting, &original, sizeof original);
     }
+}
+
+/* Such a part brings no scan to the earlier copies, so it is spared a search for them. */
+static bool is_further_release(const struct record_batch *batch, size_t index)
+{
+    const struct message_record *record = &batch->records[index];
+    const struct message_relation *last = message_find_last_copy(record);
+    return batch->found[index].has_parts && last != NULL &&
+           slice_is(last->reason, MESSAGE_SPAM_RELEASE) &&
+           (!record->started || record->relations.count == MESSAGE_RELATIONS_MAX);
 }
 
 void copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
 {
     for (size_t i = 0; i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
-        const struct slice serial = batch->records[i].serial;
+        const struct message_record *record = &batch->records[i];
         if (merged != NULL) {
-            add_waiting(scans, serial, message_first_copy(merged) != 0 ? merged->mid : 0);
-            add_waiting(scans, serial, message_original(merged));
+            add_waiting(scans, record->serial, message_first_copy(merged) != 0 ? merged->mid : 0,
+                        is_further_release(batch, i) ? message_first_copy(record) : 0);
+            add_waiting(scans, record->serial, message_original(merged), merged->mid);
         }
     }
 }
@@ -61,15 +92,16 @@ void copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
 /* ---- One original ---- */
 
 /* `memory` holds the list, and the reader's arena what it points to. */
-static struct status read_revisions(struct revision_reader *reader, struct original named,
-                                    struct buffer *memory, struct revisions *out)
+static struct status read_revisions(struct revision_reader *reader, struct slice serial,
+                                    uint64_t mid, struct buffer *memory, struct revisions *out)
 {
-    struct message_record part = {.serial = named.serial, .mid = named.mid};
+    struct message_record part = {.serial = serial, .mid = mid};
     struct revision_walk walk;
+    reader->read_size_max = reader->read_size + MESSAGE_SIZE_MAX;
     revision_walk_init(&walk, reader, &part, MESSAGE_PARTS_MAX);
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
-        part.serial = named.serial;
+        part.serial = serial;
         buffer_append(memory, &part, sizeof part);
         status = revision_walk_next(&walk, &part);
     }
@@ -85,15 +117,21 @@ static bool is_scan_of(const struct message_record *part, const struct message_r
            part->start_ms <= original->last_ms + message_scan_reach_ms(part);
 }
 
+static bool has_part(struct revisions list, const struct message_record *part)
+{
+    bool has = false;
+    for (size_t i = 0; !has && i < list.count; i++) {
+        has = list.items[i].revision == part->revision && list.items[i].mid == part->mid &&
+              slice_equal(list.items[i].serial, part->serial);
+    }
+    return has;
+}
+
 static void add_unless_stored(struct copy_scans *scans, const struct revisions *stored,
                               const struct message_record *part)
 {
-    for (size_t i = 0; i < stored->count; i++) {
-        if (stored->items[i].revision == part->revision) {
-            return;
-        }
-    }
-    if (!failed(message_record_check(part))) {
+    const struct revisions made = {(void *)scans->parts.data, scans->parts.size / sizeof *part};
+    if (!has_part(*stored, part) && !has_part(made, part) && !failed(message_record_check(part))) {
         buffer_append(&scans->parts, part, sizeof *part);
     }
 }
@@ -102,15 +140,25 @@ static void add_unless_stored(struct copy_scans *scans, const struct revisions *
 struct family {
     const struct message_record *original;
     struct revisions revisions;
-    /* For each of the revisions, whether it is a scan that a copy has or gets. */
-    bool is_passed[MESSAGE_PARTS_MAX];
+    struct progress *progress;
+    /* The step pauses when it has read and made so many bytes. */
+    size_t pause_size;
+    /* For each of the revisions, whether it is a scan that a copy has or gets. One more is for shared malware. */
+    bool is_passed[MESSAGE_PARTS_MAX + 1];
 };
+
+static bool has_next(const struct copy_scans *scans, const struct revision_reader *reader,
+                     const struct family *family)
+{
+    return !family->progress->cursor.has_ended &&
+           reader->read_size + scans->parts.size < family->pause_size;
+}
 
 /* The copy gets each scan at its own start, under the scan's revision. */
 static void give_scans(struct copy_scans *scans, struct family *family,
                        const struct message_record *copy, const struct revisions *stored)
 {
-    add_waiting(scans, copy->serial, copy->mid);
+    add_waiting(scans, copy->serial, copy->mid, 0);
     for (size_t i = 0; i < family->revisions.count; i++) {
         const struct message_record *scan = &family->revisions.items[i];
         if (is_scan_of(scan, family->original) &&
@@ -140,8 +188,7 @@ static struct status examine_copy(struct copy_scans *scans, struct revision_read
 {
     struct buffer memory = {0};
     struct revisions stored;
-    struct status status =
-        read_revisions(reader, (struct original){family->original->serial, mid}, &memory, &stored);
+    struct status status = read_revisions(reader, family->original->serial, mid, &memory, &stored);
     for (size_t i = 0; !failed(status) && i < stored.count; i++) {
         if (message_is_copy_of(&stored.items[i], family->original)) {
             give_scans(scans, family, &stored.items[i], &stored);
@@ -174,16 +221,19 @@ static void note_passed(struct copy_scans *scans, const struct family *family,
 static struct status examine_family(struct copy_scans *scans, struct revision_reader *reader,
                                     struct family *family)
 {
-    const struct message_relation *relations = family->original->relations.items;
+    struct successor_cursor *cursor = &family->progress->cursor;
     const struct revisions *revisions = &family->revisions;
     struct status status = OK;
     bool has_scan = false;
     for (size_t i = 0; i < revisions->count; i++) {
         has_scan = has_scan || is_scan_of(&revisions->items[i], family->original);
     }
-    for (size_t i = 0; has_scan && !failed(status) && i < family->original->relations.count; i++) {
-        if (message_relation_is_to_copy(&relations[i])) {
-            status = examine_copy(scans, reader, family, relations[i].mid);
+    cursor->has_ended = !has_scan;
+    while (!failed(status) && has_next(scans, reader, family)) {
+        struct message_relation relation;
+        status = message_successors_next(reader, family->original, cursor, &relation);
+        if (!failed(status) && message_relation_is_to_copy(&relation)) {
+            status = examine_copy(scans, reader, family, relation.mid);
         }
     }
     for (size_t i = 0; !failed(status) && i < revisions->count; i++) {
@@ -227,19 +277,14 @@ struct message_record copy_scans_malware(const struct message_record *message, s
     return scan;
 }
 
-/* The scan that tells most among the messages of a split, and how much the least tells. */
-struct sharing {
-    struct message_record best;
-    size_t best_rank;
-    size_t lowest_rank;
-    bool is_of_sweep;
-};
-
-/* Hashes count, because a withdrawal of the verdict finds only the messages that have them. */
-static struct status add_member(struct revision_reader *reader,
-                                const struct message_record *original, uint64_t mid,
-                                struct sharing *sharing)
+/* Hashes count, because a withdrawal of the verdict finds only the messages that have them. `*best` gets the member's
+ * scan if that tells most. */
+static struct status add_member(const struct copy_scans *scans, struct revision_reader *reader,
+                                const struct family *family, uint64_t mid,
+                                struct message_record *best)
 {
+    const struct message_record *original = family->original;
+    struct sharing *sharing = &family->progress->sharing;
     char id[RECORD_ID_SIZE];
     const struct story_query query = {
         .kind = RECORD_MESSAGE,
@@ -257,10 +302,11 @@ static struct status add_member(struct revision_reader *reader,
         }
         const struct message_record scan = copy_scans_malware(whole, reader->arena);
         const bool has_malware = scan.verdicts.count > 0;
-        const bool is_swept = sharing->is_of_sweep && scan.observables.count > 0;
+        const bool is_swept = scans->is_of_sweep && scan.observables.count > 0;
         const size_t rank = has_malware || is_swept ? 1 + scan.observables.count : 0;
         if (has_malware && rank > sharing->best_rank) {
-            sharing->best = scan;
+            *best = scan;
+            sharing->best_mid = mid;
             sharing->best_rank = rank;
         }
         sharing->lowest_rank = number_min(sharing->lowest_rank, rank);
@@ -268,85 +314,137 @@ static struct status add_member(struct revision_reader *reader,
     return status;
 }
 
-/* If a message of the split lacks the malware of another, that becomes a scan of the original, and so reaches all. */
-static struct status share_malware(struct copy_scans *scans, struct revision_reader *reader,
-                                   const struct message_record *original,
-                                   const struct revisions *stored)
+/* Go through the copies of the split. `*best` is as in add_member(). */
+static struct status rank_members(const struct copy_scans *scans, struct revision_reader *reader,
+                                  const struct family *family, struct message_record *best)
 {
-    struct sharing sharing = {.lowest_rank = SIZE_MAX, .is_of_sweep = scans->is_of_sweep};
+    const struct message_record *original = family->original;
+    struct progress *progress = family->progress;
     struct status status = OK;
-    for (size_t i = 0; !failed(status) && i < original->relations.count; i++) {
-        const struct message_relation *relation = &original->relations.items[i];
-        if (slice_is(relation->relation, RELATION_KIND_SPLIT_INTO) &&
-            !revision_reader_is_spent(reader)) {
-            status = add_member(reader, original, relation->mid, &sharing);
+    while (!failed(status) && has_next(scans, reader, family)) {
+        struct message_relation relation;
+        status = message_successors_next(reader, original, &progress->cursor, &relation);
+        if (!failed(status) && slice_is(relation.relation, RELATION_KIND_SPLIT_INTO)) {
+            status = add_member(scans, reader, family, relation.mid, best);
         }
     }
-    /* The original matters if it has kept recipients, or may have siblings of its own. */
-    if (!failed(status) && sharing.lowest_rank != SIZE_MAX &&
-        (!record_is_replaced(original) || message_original(original) != 0)) {
-        status = add_member(reader, original, original->mid, &sharing);
-    }
-    if (failed(status) || sharing.lowest_rank >= sharing.best_rank) {
+    if (failed(status) || !progress->cursor.has_ended) {
         return status;
     }
-    struct message_record *scan = &sharing.best;
-    scan->serial = original->serial;
-    scan->mid = original->mid;
-    /* The revision below each scan is for note_passed(). */
-    scan->revision = original->start_ms - 2 * sharing.best_rank;
-    scan->start_ms = scan->last_ms = original->start_ms;
-    scan->disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
-    scan->supplement = true;
-    const size_t size = scans->parts.size;
-    add_unless_stored(scans, stored, scan);
-    if (scans->parts.size == size) {
-        return OK;
+    /* An earlier step has read the best. */
+    if (best->verdicts.count == 0 && progress->sharing.best_rank > 0) {
+        progress->sharing.best_rank = 0;
+        status = add_member(scans, reader, family, progress->sharing.best_mid, best);
     }
-    add_waiting(scans, original->serial, message_original(original));
-    return examine_family(scans, reader,
-                          &(struct family){.original = original, .revisions = {scan, 1}});
+    /* The original matters if it has kept recipients, or may have siblings of its own. */
+    if (!failed(status) && (!record_is_replaced(original) || message_original(original) != 0)) {
+        status = add_member(scans, reader, family, original->mid, best);
+    }
+    return status;
 }
 
-/* If not, each release of a spam is spared a search for all earlier ones. */
-static bool may_have_scan(const struct message_record *original, const struct revisions *revisions)
+/* If a message of the split lacks the malware of another, that becomes a scan of the original, and so reaches all. */
+static struct status share_malware(struct copy_scans *scans, struct revision_reader *reader,
+                                   struct family *family)
 {
-    bool may = message_count_relations(original, RELATION_KIND_SPLIT_INTO) > 0;
-    for (size_t i = 0; !may && i < revisions->count; i++) {
-        may = is_scan_of(&revisions->items[i], original);
+    const struct message_record *original = family->original;
+    struct progress *progress = family->progress;
+    struct message_record scan = {0};
+    const struct status status = rank_members(scans, reader, family, &scan);
+    if (failed(status) || !progress->cursor.has_ended) {
+        return status;
     }
-    return may;
+    progress->has_shared = true;
+    progress->cursor = (struct successor_cursor){0};
+    if (progress->sharing.lowest_rank >= progress->sharing.best_rank) {
+        return OK;
+    }
+    scan.serial = original->serial;
+    scan.mid = original->mid;
+    /* The revision below each scan is for note_passed(). */
+    scan.revision = original->start_ms - 2 * progress->sharing.best_rank;
+    scan.start_ms = scan.last_ms = original->start_ms;
+    scan.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
+    scan.supplement = true;
+    const size_t size = scans->parts.size;
+    add_unless_stored(scans, &family->revisions, &scan);
+    if (scans->parts.size > size) {
+        struct revisions *revisions = &family->revisions;
+        struct message_record *all = arena_alloc(reader->arena, revisions->count + 1, sizeof *all);
+        memcpy(all, revisions->items, revisions->count * sizeof *all);
+        all[revisions->count++] = scan;
+        revisions->items = all;
+        add_waiting(scans, original->serial, message_original(original), original->mid);
+    }
+    return OK;
+}
+
+/* The entries of one original in a generation. One for all copies comes first. */
+CODEC_LIST_OF(original_list, struct original);
+
+/* The original, with the entries' copies added to a full list. */
+static struct message_record list_copies(struct message_record original, union original_list named,
+                                         struct arena *arena)
+{
+    struct message_relation *all =
+        arena_alloc(arena, original.relations.count + named.count, sizeof *all);
+    memcpy(all, original.relations.items, original.relations.count * sizeof *all);
+    original.relations.items = all;
+    for (size_t i = 0; i < named.count; i++) {
+        all[original.relations.count++] = (struct message_relation){
+            .relation = slice_of(RELATION_KIND_REWRITTEN_AS), .mid = named.items[i].copy_mid};
+    }
+    return original;
+}
+
+/* Afterwards the progress is zero, unless the step has no room for the rest. */
+static struct status examine_use(struct copy_scans *scans, struct revision_reader *reader,
+                                 union original_list named, struct family family)
+{
+    struct progress *progress = family.progress;
+    struct message_record original = *family.original;
+    const bool is_split = message_count_relations(&original, RELATION_KIND_SPLIT_INTO) > 0;
+    if (progress->start_ms != original.start_ms || progress->start_ms == 0) {
+        *progress = (struct progress){.start_ms = original.start_ms,
+                                      .has_shared = !is_split,
+                                      .sharing.lowest_rank = SIZE_MAX};
+    }
+    progress->cursor.ends_with_list = !is_split && named.items->copy_mid != 0;
+    if (progress->cursor.ends_with_list && original.relations.count == MESSAGE_RELATIONS_MAX) {
+        original = list_copies(original, named, reader->arena);
+    }
+    family.original = &original;
+    struct status status = progress->has_shared ? OK : share_malware(scans, reader, &family);
+    if (!failed(status) && progress->has_shared) {
+        status = examine_family(scans, reader, &family);
+    }
+    if (progress->cursor.has_ended) {
+        *progress = (struct progress){0};
+    }
+    return status;
 }
 
 /* Each use of the MID is examined at its highest revision, which includes the others. */
 static struct status examine_original(struct copy_scans *scans, struct revision_reader *reader,
-                                      struct original named)
+                                      union original_list named)
 {
     struct buffer memory = {0};
-    struct revisions revisions;
-    uint64_t later_start_ms = UINT64_MAX;
-    struct status status = read_revisions(reader, named, &memory, &revisions);
-    for (size_t i = 0; !failed(status) && i < revisions.count; i++) {
-        const struct message_record *part = &revisions.items[i];
-        if (part->supplement || part->start_ms >= later_start_ms) {
-            continue;
-        }
-        later_start_ms = part->start_ms;
-        if (!may_have_scan(part, &revisions)) {
-            continue;
-        }
-        struct successor_search search = {reader->store, store_find_applied,
-                                          .wants_only_copies = true};
-        struct message_record original = *part;
-        status = message_successors_find(&search, part, reader->arena, &original.relations);
-        if (!failed(status)) {
-            status = examine_family(
-                scans, reader, &(struct family){.original = &original, .revisions = revisions});
-        }
-        if (!failed(status)) {
-            status = share_malware(scans, reader, &original, &revisions);
+    struct family family = {.progress = &named.items->progress};
+    uint64_t later_start_ms =
+        family.progress->start_ms != 0 ? family.progress->start_ms + 1 : UINT64_MAX;
+    struct status status =
+        read_revisions(reader, named.items->serial, named.items->mid, &memory, &family.revisions);
+    bool is_paused = false;
+    family.pause_size = reader->read_size + scans->parts.size + STEP_SIZE;
+    for (size_t i = 0; !failed(status) && !is_paused && i < family.revisions.count; i++) {
+        family.original = &family.revisions.items[i];
+        if (!family.original->supplement && family.original->start_ms < later_start_ms) {
+            later_start_ms = family.original->start_ms;
+            status = examine_use(scans, reader, named, family);
+            is_paused = family.progress->start_ms != 0;
         }
     }
+    scans->next += is_paused ? 0 : named.count;
     buffer_release(&memory);
     return status;
 }
@@ -359,6 +457,14 @@ static int compare_originals(const void *left, const void *right)
     const struct original *r = right;
     return l->mid == r->mid ? slice_compare(l->serial, r->serial)
                             : (l->mid > r->mid) - (l->mid < r->mid);
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    const int order = compare_originals(left, right);
+    return order != 0 ? order
+                      : number_compare(((const struct original *)left)->copy_mid,
+                                       ((const struct original *)right)->copy_mid);
 }
 
 static size_t count_originals(const struct copy_scans *scans)
@@ -379,8 +485,7 @@ static void begin_generation(struct copy_scans *scans)
     scans->waiting = (struct buffer){0};
     scans->next = 0;
     scans->generation++;
-    qsort(scans->originals.data, count_originals(scans), sizeof(struct original),
-          compare_originals);
+    qsort(scans->originals.data, count_originals(scans), sizeof(struct original), compare_entries);
 }
 
 struct status copy_scans_step(struct copy_scans *scans, struct store *store, struct codec_list *out)
@@ -392,14 +497,15 @@ struct status copy_scans_step(struct copy_scans *scans, struct store *store, str
     if (scans->next == count_originals(scans) && !copy_scans_is_done(scans)) {
         begin_generation(scans);
     }
-    const struct original *originals = (const void *)scans->originals.data;
+    struct original *originals = (void *)scans->originals.data;
     while (!failed(status) && scans->next < count_originals(scans) &&
            reader.read_size + scans->parts.size < STEP_SIZE) {
-        const size_t i = scans->next++;
-        if (i == 0 || compare_originals(&originals[i - 1], &originals[i]) != 0) {
-            reader.read_size_max = reader.read_size + FAMILY_SIZE_MAX;
-            status = examine_original(scans, &reader, originals[i]);
+        union original_list named = {{&originals[scans->next], 1}};
+        while (scans->next + named.count < count_originals(scans) &&
+               compare_originals(named.items, &named.items[named.count]) == 0) {
+            named.count++;
         }
+        status = examine_original(scans, &reader, named);
     }
     *out =
         (struct codec_list){scans->parts.data, scans->parts.size / sizeof(struct message_record)};

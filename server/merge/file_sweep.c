@@ -15,7 +15,6 @@
 #include "file_conviction.h"
 #include "message_inherit.h"
 #include "message_merge.h"
-#include "message_successors.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
@@ -467,25 +466,25 @@ static struct status check_copy(struct file_sweep *sweep, struct file_step *step
     return status;
 }
 
-/* It begins at the relation `first`, and sets `paused_relation` if the step has no room for the rest. */
+/* It goes on at `paused_at`, which has not ended if the step has no room for the rest. */
 static struct status check_family(struct file_sweep *sweep, struct file_step *step,
-                                  const struct message_story *story, size_t first)
+                                  const struct message_story *story, bool is_resumed)
 {
-    struct successor_search search = {step->store, store_find_applied, .wants_only_copies = true};
-    union list_of_message_relation all;
     const size_t read_size_max = step->read_size + FAMILY_SIZE_MAX;
-    struct status status = message_successors_find(&search, &story->whole, &step->arena, &all);
-    if (!failed(status) && first == 0) {
+    struct status status = OK;
+    if (!is_resumed) {
+        sweep->paused_at = (struct successor_cursor){0};
         note_delivery(sweep, story);
         status = check_message(sweep, step, story);
     }
-    for (size_t i = first; !failed(status) && i < all.count; i++) {
-        if (i > first && (step->read_size >= read_size_max || step->part_count == FILE_PARTS_MAX)) {
-            sweep->paused_relation = i;
-            break;
-        }
-        if (message_relation_is_to_copy(&all.items[i])) {
-            status = check_copy(sweep, step, &story->whole, all.items[i].mid);
+    while (!failed(status) && !sweep->paused_at.has_ended && step->read_size < read_size_max &&
+           step->part_count < FILE_PARTS_MAX) {
+        struct revision_reader reader = {.store = step->store, .arena = &step->arena};
+        struct message_relation relation;
+        status = message_successors_next(&reader, &story->whole, &sweep->paused_at, &relation);
+        step->read_size += reader.read_size;
+        if (!failed(status) && message_relation_is_to_copy(&relation)) {
+            status = check_copy(sweep, step, &story->whole, relation.mid);
         }
     }
     return status;
@@ -500,16 +499,18 @@ static struct status check_record(struct file_sweep *sweep, struct file_step *st
     struct codec_list list;
     struct status status = read_stories(step, &query, &list);
     const struct message_story *stories = list.items;
-    size_t first = sweep->paused_sequence == view->sequence ? sweep->paused_relation : 0;
-    sweep->paused_relation = 0;
-    for (size_t i = first != 0 ? sweep->paused_story : 0;
-         !failed(status) && sweep->paused_relation == 0 && i < list.count; i++, first = 0) {
+    bool is_resumed = sweep->paused_sequence == view->sequence;
+    sweep->paused_sequence = 0;
+    for (size_t i = is_resumed ? sweep->paused_story : 0;
+         !failed(status) && sweep->paused_sequence == 0 && i < list.count;
+         i++, is_resumed = false) {
         const bool is_due =
             sweep->after_sequence != 0 ? stories[i].place != 0 : stories[i].place == view->sequence;
         if (is_due && stories[i].whole.mid != 0 && has_room(step)) {
-            sweep->paused_sequence = view->sequence;
+            status = check_family(sweep, step, &stories[i], is_resumed);
+            sweep->paused_sequence =
+                failed(status) || sweep->paused_at.has_ended ? 0 : view->sequence;
             sweep->paused_story = i;
-            status = check_family(sweep, step, &stories[i], first);
         }
     }
     return status;
@@ -536,7 +537,7 @@ struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *st
         sweep->newest_sequence = number_max(sweep->newest_sequence, views[i].sequence);
         sweep->record_count++;
         status = check_record(sweep, step, &query, &views[i]);
-        if (sweep->paused_relation != 0) {
+        if (sweep->paused_sequence != 0) {
             sweep->before_sequence = views[i].sequence + 1;
             return status;
         }

@@ -9,6 +9,7 @@
 
 #include "file_withdrawal.h"
 #include "message_story.h"
+#include "message_successors.h"
 #include "protocol/protocol.h"
 #include "protocol/record.h"
 #include "store/store.h"
@@ -49,10 +50,10 @@ struct file_sweep {
 
     /* Where the search goes on; 0 at the beginning. */
     uint64_t before_sequence;
-    /* Of a family that one step had no room for: its record, the index of its story, and of its next relation. */
+    /* Of a family that one step had no room for: its record, or else 0; the index of its story; its next copy. */
     uint64_t paused_sequence;
     size_t paused_story;
-    size_t paused_relation;
+    struct successor_cursor paused_at;
     bool has_ended;
     bool has_changed;
     /* Of the records that it has read. */

@@ -25,7 +25,7 @@
 #define STEP_SIZE ((size_t)512 << 10U)
 #define LOOK_SIZE ((size_t)256)
 
-/* Bytes that are read for one lead; further messages are left out. */
+/* Bytes that are read for one lead that follows a key; further messages are left out. */
 #define LEAD_SIZE_MAX ((size_t)4 << 20U)
 
 /* Records that one look at the index finds, and the pages that it may take. */
@@ -64,6 +64,10 @@ struct lead {
     struct slice recipient;
     bool has_empty_sender;
     uint64_t other_mid;
+    /* One step had no room for all relations. The next goes on with this use of the MID, at the cursor. */
+    bool is_paused;
+    size_t use;
+    struct successor_cursor cursor;
 };
 
 /* ---- Noting ---- */
@@ -322,22 +326,27 @@ static struct status follow_relation(struct step *step, struct message_story *st
 
 /* ---- Leads ---- */
 
-static struct status follow_relations(struct step *step, const struct lead *lead)
+static struct status follow_relations(struct step *step, struct lead *lead)
 {
+    struct revision_reader *reader = &step->reader;
     union story_list own;
     struct status status = read_messages(step, lead->serial, lead->mid, &own);
-    for (size_t i = 0; !failed(status) && i < own.count; i++) {
-        union list_of_message_relation relations = own.items[i].whole.relations;
-        if (lead->kind == LEAD_COPIES) {
-            struct successor_search search = {step->reader.store, store_find_applied,
-                                              .wants_only_copies = true};
-            status = message_successors_find(&search, &own.items[i].whole, step->reader.arena,
-                                             &relations);
+    const size_t pause_size = reader->read_size + STEP_SIZE;
+    while (!failed(status) && lead->use < own.count && reader->read_size < pause_size) {
+        struct message_story *story = &own.items[lead->use];
+        struct message_relation relation;
+        lead->cursor.ends_with_list = lead->kind != LEAD_COPIES;
+        status = message_successors_next(reader, &story->whole, &lead->cursor, &relation);
+        reader->read_size_max = reader->read_size + LEAD_SIZE_MAX;
+        if (!failed(status) && relation.mid != 0) {
+            status = follow_relation(step, story, &relation);
         }
-        for (size_t k = 0; !failed(status) && k < relations.count; k++) {
-            status = follow_relation(step, &own.items[i], &relations.items[k]);
+        if (lead->cursor.has_ended) {
+            lead->cursor = (struct successor_cursor){0};
+            lead->use++;
         }
     }
+    lead->is_paused = lead->use < own.count;
     return status;
 }
 
@@ -517,8 +526,9 @@ static struct status follow_same_id(struct step *step, const struct lead *lead)
                : follow_key(step, lead, (struct index_key){RECORD_KEY_RECIPIENT, lead->recipient});
 }
 
-static struct status follow_lead(struct step *step, const struct lead *lead)
+static struct status follow_lead(struct step *step, struct lead *lead)
 {
+    lead->is_paused = false;
     char buffer[MESSAGE_ROUTE_KEY_SIZE];
     const bool is_new_kind = lead->kind == LEAD_EMAIL || lead->kind == LEAD_SAME_ID ||
                              lead->kind == LEAD_SIBLING ||
@@ -602,11 +612,12 @@ struct status hand_over_step(struct hand_over *work, struct store *store,
     if (!failed(status)) {
         status = awaited_filter_update(awaited, store, &work->arena);
     }
-    const struct lead *leads = (const void *)work->leads.data;
+    struct lead *leads = (void *)work->leads.data;
     while (!failed(status) && work->next < work->generation_end &&
            step.reader.read_size < STEP_SIZE) {
         step.reader.read_size_max = step.reader.read_size + LEAD_SIZE_MAX;
-        status = follow_lead(&step, &leads[work->next++]);
+        status = follow_lead(&step, &leads[work->next]);
+        work->next += !leads[work->next].is_paused;
     }
     *out = (struct codec_list){work->parts.data, work->parts.size / sizeof(struct message_record)};
     return status;

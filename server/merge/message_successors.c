@@ -12,10 +12,14 @@
 #include "base/text.h"
 #include "message_inherit.h"
 #include "protocol/record_route.h"
+#include "store/find_applied.h"
 
 /* Records of one look at the index, and the looks for one key. */
 #define PAGE_COUNT 64U
 #define PAGES_MAX 64U
+
+/* A look at the index counts as so many bytes. */
+#define LOOK_SIZE 256U
 
 /* The relation from `message` to `next`, without texts that `next` holds. Its MID is 0 if there is none. */
 static struct message_relation relation_to(const struct message_record *message,
@@ -37,16 +41,26 @@ static struct message_relation relation_to(const struct message_record *message,
 }
 
 /* A body that does not decode fails where its own message is read. */
-static void add_hit(const struct record_view *hit, const struct message_record *message,
-                    struct arena *arena, struct buffer *found)
+static struct message_relation relation_to_hit(const struct message_record *message,
+                                               const struct record_view *hit, struct arena *arena)
 {
     struct arena scratch = {0};
     struct message_record next;
+    struct message_relation relation = {0};
     if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, hit->body, &scratch, &next))) {
-        const struct message_relation relation = relation_to(message, &next, arena);
-        buffer_append(found, &relation, relation.mid != 0 ? sizeof relation : 0);
+        relation = relation_to(message, &next, arena);
     }
     arena_release(&scratch);
+    return relation;
+}
+
+static struct record_query query_copies(const struct message_record *message,
+                                        char id[RECORD_ID_SIZE])
+{
+    return (struct record_query){
+        .keys = {{RECORD_KEY_ORIGIN, slice_of(message_record_id(message, id))}},
+        .key_count = 1,
+        .serial = message->serial};
 }
 
 static struct status collect(struct successor_search *search, struct record_query query,
@@ -56,10 +70,12 @@ static struct status collect(struct successor_search *search, struct record_quer
     for (size_t page_count = 0; page_count < PAGES_MAX; page_count++) {
         struct arena scratch = {0};
         struct codec_list page = {0};
-        const struct status status = search->find(search->store, &scratch, &query, PAGE_COUNT,
-                                                  &page, &query.before_sequence);
+        const struct status status =
+            store_find(search->store, &scratch, &query, PAGE_COUNT, &page, &query.before_sequence);
         for (size_t i = 0; !failed(status) && i < page.count; i++) {
-            add_hit((const struct record_view *)page.items + i, message, arena, found);
+            const struct message_relation relation =
+                relation_to_hit(message, (const struct record_view *)page.items + i, arena);
+            buffer_append(found, &relation, relation.mid != 0 ? sizeof relation : 0);
         }
         arena_release(&scratch);
         if (failed(status) || query.before_sequence == 0) {
@@ -109,14 +125,9 @@ struct status message_successors_find(struct successor_search *search,
     char id[RECORD_ID_SIZE];
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct buffer found = {0};
-    const struct record_query copies = {
-        .keys = {{RECORD_KEY_ORIGIN, slice_of(message_record_id(message, id))}},
-        .key_count = 1,
-        .serial = message->serial};
     struct record_query same_id = {.keys = {{.kind = RECORD_KEY_MESSAGE_ID}}, .key_count = 1};
-    struct status status = collect(search, copies, message, arena, &found);
-    if (!failed(status) && !search->wants_only_copies &&
-        message_count_relations(message, MESSAGE_HANDED_TO) > 0 &&
+    struct status status = collect(search, query_copies(message, id), message, arena, &found);
+    if (!failed(status) && message_count_relations(message, MESSAGE_HANDED_TO) > 0 &&
         record_key_normalise(RECORD_KEY_MESSAGE_ID, message->message_id, buffer,
                              &same_id.keys[0].value)) {
         status = collect(search, same_id, message, arena, &found);
@@ -125,5 +136,36 @@ struct status message_successors_find(struct successor_search *search,
         *out = append_new(message->relations, &found, arena);
     }
     buffer_release(&found);
+    return status;
+}
+
+struct status message_successors_next(struct revision_reader *reader,
+                                      const struct message_record *message,
+                                      struct successor_cursor *cursor, struct message_relation *out)
+{
+    *out = (struct message_relation){0};
+    if (cursor->listed_count < message->relations.count) {
+        *out = message->relations.items[cursor->listed_count++];
+        return OK;
+    }
+    if (cursor->ends_with_list || message->relations.count < MESSAGE_RELATIONS_MAX) {
+        cursor->has_ended = true;
+        return OK;
+    }
+    char id[RECORD_ID_SIZE];
+    struct arena scratch = {0};
+    struct codec_list found = {0};
+    struct record_query query = query_copies(message, id);
+    query.before_sequence = cursor->before_sequence;
+    const struct status status =
+        store_find_applied(reader->store, &scratch, &query, 1, &found, &cursor->before_sequence);
+    reader->read_size += LOOK_SIZE;
+    if (!failed(status) && found.count > 0) {
+        const struct record_view *hit = found.items;
+        reader->read_size += hit->body.size;
+        *out = relation_to_hit(message, hit, reader->arena);
+    }
+    cursor->has_ended = cursor->before_sequence == 0;
+    arena_release(&scratch);
     return status;
 }

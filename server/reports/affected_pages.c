@@ -54,25 +54,37 @@ static bool has_list(const struct kept_report *report, struct slice list)
            (report->list.size == 0 && affected_tally_has_list(&report->tally, list));
 }
 
+/* `kept` may be NULL. */
+static bool has_question(const struct kept_report *kept, const struct kept_report *report)
+{
+    return kept != NULL && kept->codec == report->codec &&
+           slice_equal(buffer_slice(&kept->question), buffer_slice(&report->question));
+}
+
+/* No page may be older than the first. */
+static bool replaces(const struct kept_report *newer, const struct kept_report *older)
+{
+    return newer->number > older->number &&
+           (newer->is_of_first_page || has_list(newer, older->list));
+}
+
 struct kept_report *affected_pages_take(struct affected_pages *pages, const struct codec *codec,
                                         const void *question, struct slice list, struct slice after)
 {
     struct kept_report *report = alloc_zeroed(1, sizeof *report);
     report->codec = codec;
     report->list = arena_copy(&report->arena, list);
-    /* A report without its question has expired from the start. */
+    report->is_of_first_page = after.size == 0;
     if (!failed(codec_encode(codec, CODEC_NAMES, question, &report->question))) {
-        report->end_at_ms = clock_monotonic_ms() + AFFECTED_PAGES_KEPT_MS;
+        report->number = ++pages->last_number;
     }
     drop_expired(&pages->chore, clock_monotonic_ms());
     for (size_t i = 0; i < AFFECTED_PAGES_KEPT_MAX; i++) {
         struct kept_report *kept = pages->kept[i];
-        if (kept == NULL || kept->codec != codec ||
-            !slice_equal(buffer_slice(&kept->question), buffer_slice(&report->question))) {
+        if (!has_question(kept, report)) {
             continue;
         }
-        if (after.size == 0) {
-            /* No page may be older than the first. */
+        if (report->is_of_first_page) {
             pages->kept[i] = NULL;
             affected_pages_destroy(kept);
         } else if (has_list(kept, list)) {
@@ -82,6 +94,22 @@ struct kept_report *affected_pages_take(struct affected_pages *pages, const stru
         }
     }
     return report;
+}
+
+/* Drop what the report replaces. False if it is replaced itself. */
+static bool drop_older(struct affected_pages *pages, const struct kept_report *report)
+{
+    bool is_newest = true;
+    for (size_t i = 0; i < AFFECTED_PAGES_KEPT_MAX; i++) {
+        struct kept_report *kept = pages->kept[i];
+        if (has_question(kept, report) && replaces(report, kept)) {
+            affected_pages_destroy(kept);
+            pages->kept[i] = NULL;
+        } else if (has_question(kept, report) && replaces(kept, report)) {
+            is_newest = false;
+        }
+    }
+    return is_newest;
 }
 
 void affected_pages_keep(struct affected_pages *pages, struct kept_report *report,
@@ -95,9 +123,10 @@ void affected_pages_keep(struct affected_pages *pages, struct kept_report *repor
             report->answer =
                 memcpy(arena_alloc(&report->arena, 1, codec->size), answer, codec->size);
             is_kept = !failed(codec_keep(codec, report->answer, &report->arena, &size));
+            report->end_at_ms = clock_monotonic_ms() + AFFECTED_PAGES_KEPT_MS;
         }
     }
-    if (!is_kept) {
+    if (!drop_older(pages, report) || !is_kept || report->number == 0) {
         affected_pages_destroy(report);
         return;
     }

@@ -16,7 +16,7 @@
 #include "affected_tally.h"
 #include "node/chore.h"
 
-/* So many reports are kept, each for so long. A further one displaces the oldest. */
+/* So many reports are kept, each for so long after its first answer. A further one displaces the oldest. */
 #define AFFECTED_PAGES_KEPT_MAX 4U
 #define AFFECTED_PAGES_KEPT_MS 60000U
 
@@ -31,6 +31,9 @@ struct kept_report {
     /* The list that was asked for; empty for all. */
     struct slice list;
     struct arena arena;
+    /* Rises with each report that is begun; 0 if its question is not known. */
+    uint64_t number;
+    bool is_of_first_page;
     uint64_t end_at_ms;
 };
 
@@ -39,6 +42,7 @@ struct affected_pages {
     struct chore chore;
     /* Each may be NULL. */
     struct kept_report *kept[AFFECTED_PAGES_KEPT_MAX];
+    uint64_t last_number;
 };
 
 void affected_pages_init(struct affected_pages *pages, struct chore_runner *runner);

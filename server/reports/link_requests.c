@@ -205,6 +205,16 @@ static void count_archived(struct host_walk *walk, const struct search_plan *pla
     }
 }
 
+/* With `LINK or exact_domain:HOST`, the search finds the connections itself. */
+static bool has_only_links(const struct search_term *term)
+{
+    bool only = true;
+    for (size_t i = 0; i < term->count; i++) {
+        only &= term->choices[i].kind == RECORD_KEY_URL;
+    }
+    return only;
+}
+
 static void count_in_cluster(struct host_walk *walk, const struct search_plan *plan,
                              uint64_t cut_ms)
 {
@@ -220,7 +230,8 @@ static void count_in_cluster(struct host_walk *walk, const struct search_plan *p
     visit_sieve_add(&sieve, LINK_VISIT_CONNECTION);
     visit_sieve_add(&sieve, request_numbers_page(&walk->link));
     /* The key of an address may be the client's own, which only the record tells. */
-    if (requests->visit == NULL && walk->host.kind == RECORD_KEY_DOMAIN) {
+    if (requests->visit == NULL && walk->host.kind == RECORD_KEY_DOMAIN &&
+        has_only_links(walk->term)) {
         sifting.connections = &requests->connections;
     }
     requests->is_partial |= !walk_cluster(walk->report, sifting, cut_ms);

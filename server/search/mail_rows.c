@@ -37,14 +37,20 @@ static bool is_asked_for(const struct search_terms *terms, const struct message_
     return false;
 }
 
+/* Whether the search finds this copy without its original. */
+static bool is_found_alone(const struct mail_rows *rows, const struct message_story *story)
+{
+    const uint64_t until_ms = rows->plan->period.until_ms;
+    return (until_ms == 0 || message_arrival_ms(&story->whole) < until_ms) &&
+           search_terms_match(&rows->plan->terms, &story->whole);
+}
+
 static bool is_on_earlier_page(const struct mail_rows *rows, const struct message_story *story)
 {
     const uint64_t at_ms = message_arrival_ms(&story->whole);
-    const uint64_t until_ms = rows->plan->period.until_ms;
     const bool is_newer = at_ms > rows->start.time_ms ||
                           (at_ms == rows->start.time_ms && story->place >= rows->start.sequence);
-    return rows->start.sequence != 0 && is_newer && (until_ms == 0 || at_ms < until_ms) &&
-           search_terms_match(&rows->plan->terms, &story->whole);
+    return rows->start.sequence != 0 && is_newer && is_found_alone(rows, story);
 }
 
 static void add_findings(const struct message_record *record, struct arena *arena,
@@ -94,6 +100,21 @@ static struct status put_member(struct mail_rows *rows, struct message_family *f
     return record_page_put(rows->page, index, story, facts);
 }
 
+/* A search for two recipients at once matches no single delivery, and so wants all members. */
+static void find_wanted(const struct search_terms *terms, const struct message_family *family,
+                        bool out[MESSAGE_FAMILY_MAX])
+{
+    bool has_any = false;
+    for (size_t i = 0; i < family->count; i++) {
+        out[i] = family->count > 1 &&
+                 is_asked_for(terms, &family->members[0]->whole, family->deliveries[i]);
+        has_any |= out[i];
+    }
+    for (size_t i = 0; !has_any && i < family->count; i++) {
+        out[i] = true;
+    }
+}
+
 struct status mail_rows_add(struct mail_rows *rows, const struct message_story *story)
 {
     struct record_page *page = rows->page;
@@ -104,20 +125,18 @@ struct status mail_rows_add(struct mail_rows *rows, const struct message_story *
     struct message_family family;
     struct status status =
         message_copies_follow(page->job.store, &page->job.reach, story, rows->end_at_ms, &family);
-    rows->is_cut |= family.is_cut;
-    bool is_asked[MESSAGE_FAMILY_MAX] = {0};
-    /* A search for two recipients at once matches no single delivery. */
-    bool takes_all = true;
-    for (size_t i = 0; family.count > 1 && i < family.count; i++) {
-        is_asked[i] = is_asked_for(&rows->plan->terms, &story->whole, family.deliveries[i]);
-        takes_all = takes_all && !is_asked[i];
-    }
-    for (size_t i = 0; i < family.count && !failed(status) && !page->view.more; i++) {
-        if ((takes_all || is_asked[i]) && family.deliveries[i].count > 0 &&
+    bool is_wanted[MESSAGE_FAMILY_MAX] = {0};
+    find_wanted(&rows->plan->terms, &family, is_wanted);
+    bool lacks_row = false;
+    for (size_t i = 0; i < family.count && !failed(status); i++) {
+        rows->is_cut |= is_wanted[i] && family.lacks_copies[i];
+        if (is_wanted[i] && family.deliveries[i].count > 0 &&
             (i == 0 || !is_on_earlier_page(rows, family.members[i]))) {
-            status = put_member(rows, &family, i);
+            status = page->view.more ? OK : put_member(rows, &family, i);
+            lacks_row |= page->view.more && !is_found_alone(rows, family.members[i]);
         }
     }
+    rows->is_cut |= lacks_row && count_before == 0;
     /* The next page begins with this message again, unless it alone fills a page. */
     page->view.more = page->view.more && count_before > 0;
     if (page->view.more) {

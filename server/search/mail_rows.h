@@ -22,7 +22,7 @@ struct mail_rows {
     struct record_position start;
     /* Monotonic. */
     uint64_t end_at_ms;
-    /* Set if not all copies of a message were followed. */
+    /* Set if a result for somebody who was asked for may be missing. */
     bool is_cut;
 
     /* Private: the number of MIDs that each row was made from. */

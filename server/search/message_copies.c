@@ -107,17 +107,17 @@ static void add_member(struct message_family *family, size_t origin,
                  !slice_equal(family->members[i]->whole.serial, story->whole.serial);
     }
     if (is_new && family->count == MESSAGE_FAMILY_MAX) {
-        family->is_cut = true;
+        family->lacks_copies[origin] = true;
     } else if (is_new) {
         family->origins[family->count] = origin;
         family->members[family->count++] = story;
     }
 }
 
-static bool is_in_time(struct message_family *family, uint64_t end_at_ms)
+static bool is_in_time(struct message_family *family, size_t index, uint64_t end_at_ms)
 {
     const bool is = family->count <= MESSAGE_RELATIONS_MAX || clock_monotonic_ms() < end_at_ms;
-    family->is_cut |= !is;
+    family->lacks_copies[index] |= !is;
     return is;
 }
 
@@ -125,17 +125,18 @@ static struct status add_successors(struct store *store, struct archive_reach *r
                                     uint64_t end_at_ms, struct message_family *family, size_t index)
 {
     const struct message_story *story = family->members[index];
-    struct successor_search search = {.store = store, .find = store_find};
+    struct successor_search search = {.store = store};
     union list_of_message_relation relations;
     const union delivery_list deliveries = record_deliveries(&story->whole, 0, &family->arena);
     struct takeover next = {0};
     struct status status =
         message_successors_find(&search, &story->whole, &family->arena, &relations);
     /* The archive is asked only for the copies that a record lists. */
-    family->is_cut |= search.is_cut || relations.count > MESSAGE_FAMILY_MAX ||
-                      (relations.count >= MESSAGE_RELATIONS_MAX && is_archived(reach, story));
+    family->lacks_copies[index] |=
+        search.is_cut || relations.count > MESSAGE_FAMILY_MAX ||
+        (relations.count >= MESSAGE_RELATIONS_MAX && is_archived(reach, story));
     for (size_t i = 0; i < relations.count && i < MESSAGE_FAMILY_MAX && !failed(status) &&
-                       is_in_time(family, end_at_ms);
+                       is_in_time(family, index, end_at_ms);
          i++) {
         const struct message_story *copy = NULL;
         if (message_relation_leads_on(&relations.items[i])) {
@@ -143,8 +144,8 @@ static struct status add_successors(struct store *store, struct archive_reach *r
         }
         add_member(family, index, copy);
     }
-    for (size_t i = 0; i < deliveries.count && !failed(status) && is_in_time(family, end_at_ms);
-         i++) {
+    for (size_t i = 0;
+         i < deliveries.count && !failed(status) && is_in_time(family, index, end_at_ms); i++) {
         status = find_takeover(store, &deliveries.items[i], &family->arena, &next);
         add_member(family, index, next.story);
     }
@@ -159,10 +160,11 @@ struct status message_copies_follow(struct store *store, struct archive_reach *r
     *out = (struct message_family){.members = {story}, .count = 1};
     for (size_t i = 0; i < out->count; i++) {
         const struct status status =
-            is_in_time(out, end_at_ms) ? add_successors(store, reach, end_at_ms, out, i) : OK;
+            is_in_time(out, i, end_at_ms) ? add_successors(store, reach, end_at_ms, out, i) : OK;
         if (failed(status)) {
             return status;
         }
+        out->is_cut |= out->lacks_copies[i];
         records[i] = &out->members[i]->whole;
     }
     /* They come in the order of their records. */

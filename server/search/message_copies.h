@@ -20,8 +20,9 @@ struct message_family {
     /* For each member but the first, the index of the one that it came from. */
     size_t origins[MESSAGE_FAMILY_MAX];
     size_t count;
-    /* It has further members. */
+    /* It has further members, and for each member whether they may come from that. */
     bool is_cut;
+    bool lacks_copies[MESSAGE_FAMILY_MAX];
     /* Those of mail_deliveries(), and for each member those that end there. */
     union delivery_list all;
     union delivery_list deliveries[MESSAGE_FAMILY_MAX];

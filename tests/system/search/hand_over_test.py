@@ -12,7 +12,7 @@ import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, stamped, verdict_line
+from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines, scan_lines, stamped, verdict_line
 from testenv.releases import release_build
 from testenv.wait import Failure, contains, wait_for
 
@@ -307,6 +307,16 @@ def test_releases_share_a_revision(node: Node, feed: Feed) -> None:
     assert states(node, "p62x") == [(1, "held")]
     assert {row["record"]["email"]["mid"] for row in found(node, "result:delivered")} == {1}
 
+    # Only the original names the sender, and its copies do not fit on one page.
+    page = node.call("delivery.search", {"from": SENDER})
+    assert (len(page["messages"]), page["incomplete"]) == (50, True)
+
+    # Read again with another end of the batch, the 45th release is a late part.
+    feed.read("MX", releases({mid: copies[mid] for mid in range(2, 47)}))
+    for mid in (46, 47, 61):
+        assert states(node, copies[mid]) == [(mid, "delivered")]
+    assert (mids(node, "result:delivered"), mids(node, "result:quarantined")) == (list(copies), [1])
+
 
 def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed: Feed) -> None:
     names = ["ann", *(f"p{rid}x" for rid in range(1, 1010))]
@@ -314,6 +324,7 @@ def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed:
     for part, is_incomplete in ((range(2, 40), False), (range(40, 1005), True)):
         feed.read("MX", releases({mid: names[mid] for mid in part}))
         assert node.call("delivery.search", {"to": "p1x@corp.example"}).get("incomplete", False) == is_incomplete
+    assert not node.call("delivery.search", {"to": "p2x@corp.example"}).get("incomplete")
 
 
 def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
@@ -328,6 +339,8 @@ def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
     assert sorted(row["record"]["mid"] for row in node.call("records.show", {"mid": 41})["records"]) == [1, *copies]
     feed.read("MX", stamped(START_S, "sophos  antivirus - MID 1 0 - Virus 'Troj/Test' 'body.scan/a.exe' 1 0"))
     assert mids(node, "class:threat result:delivered") == list(copies)
+    feed.read("MX", releases({42: "p1x"}))
+    assert mids(node, "class:threat result:delivered") == [*copies, 42]
 
 
 @pytest.mark.parametrize("order", (1, -1), ids=("in_order", "return_first"))

@@ -1,6 +1,7 @@
 # Programs of this folder.
 add_unit_test(server address_book_test run ci)
 add_unit_test(server admission_test run ci)
+add_unit_test(server affected_pages_test run ci)
 add_unit_test(server archive_test run ci NEEDS store_fixture PkgConfig::JANSSON)
 add_unit_test(server awaited_filter_test run ci NEEDS store_fixture)
 target_link_options(awaited_filter_test PRIVATE LINKER:--wrap=store_find_applied LINKER:--wrap=store_visit_applied

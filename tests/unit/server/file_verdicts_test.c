@@ -125,9 +125,16 @@ static void feed_done(void *context, struct status status, size_t accepted)
     *(struct slice *)context = (struct slice){0};
 }
 
+static struct status feed_yield(void *context)
+{
+    (void)context;
+    return OK;
+}
+
 static void submit_all(struct message_record *records, size_t count)
 {
-    static const struct ingest_ops ops = {.propose = feed_propose, .done = feed_done};
+    static const struct ingest_ops ops = {
+        .propose = feed_propose, .yield = feed_yield, .done = feed_done};
     struct ingest ingest;
     struct slice command = {0};
     const struct ingest_request request = {.store = node.fixture.store,
@@ -138,7 +145,11 @@ static void submit_all(struct message_record *records, size_t count)
                                            .context = &command};
     CHECK_OK(ingest_start(&ingest, &request));
     while (command.size > 0) {
-        ingest_on_applied(&ingest, apply(command).value);
+        if (ingest.state == INGEST_YIELDING) {
+            ingest_on_resumed(&ingest);
+        } else {
+            ingest_on_applied(&ingest, apply(command).value);
+        }
     }
 }
 
@@ -247,13 +258,17 @@ static void check_threat(const char *serial, uint64_t mid, size_t revision_count
 /* As reports count. */
 static void check_count(const char *class, size_t expected)
 {
-    const struct record_query query = {
+    struct record_query query = {
         .keys = {{RECORD_KEY_CLASS, slice_of(class)}}, .key_count = 1, .newest_only = true};
-    struct codec_list found;
-    uint64_t next;
+    size_t count = 0;
     CHECK_OK(store_flush(node.fixture.store));
-    CHECK_OK(store_find(node.fixture.store, &node.arena, &query, 1000, &found, &next));
-    CHECK_U64(found.count, expected);
+    do {
+        struct codec_list found;
+        CHECK_OK(store_find(node.fixture.store, &node.arena, &query, 1000, &found,
+                            &query.before_sequence));
+        count += found.count;
+    } while (query.before_sequence != 0);
+    CHECK_U64(count, expected);
 }
 
 /* NULL: there is none. */
@@ -338,24 +353,59 @@ static struct message_record related(struct message_record record, const char *r
     return record;
 }
 
-/* No copy has the digest. The original lists only some of them, and one step cannot change all. */
+/* Returns their original, the message 1, which lists only the first of them. */
+static struct message_record submit_copies(size_t count, size_t revision_count, const char *to,
+                                           const char *from)
+{
+    enum { BATCH = 100 };
+    struct message_relation *listed =
+        arena_alloc(&node.arena, MESSAGE_RELATIONS_MAX, sizeof *listed);
+    struct message_record *batch = arena_alloc(&node.arena, BATCH, sizeof *batch);
+    struct message_record original = mail("A", 1, "ann@corp.test", "split");
+    for (size_t i = 0; i < MESSAGE_RELATIONS_MAX; i++) {
+        listed[i] = (struct message_relation){.relation = slice_of(to), .mid = 2 + i};
+    }
+    original.last_ms = original.revision = AT_MS + 1000;
+    original.relations = (union list_of_message_relation){{listed, MESSAGE_RELATIONS_MAX}};
+    for (size_t i = 0; i < count * revision_count; i++) {
+        struct message_record *copy = &batch[i % BATCH];
+        *copy = related(mail("A", 2 + i / revision_count, "ann@corp.test", "delivered"), from, 1);
+        copy->start_ms = AT_MS + 1000;
+        copy->last_ms = copy->revision = copy->start_ms + 1000 * (i % revision_count);
+        if (i % BATCH == BATCH - 1 || i + 1 == count * revision_count) {
+            submit_all(batch, i % BATCH + 1);
+        }
+    }
+    return original;
+}
+
+/* No copy has the digest. One step can neither find nor change all of them. */
 static void test_very_many_copies(void **state)
 {
-    enum { COUNT = FILE_PARTS_MAX + 40 };
-    struct message_relation listed[MESSAGE_RELATIONS_MAX];
-    struct message_record original = with_file(mail("A", 1, "ann@corp.test", "split"), 1);
+    enum { COUNT = 1500 };
     (void)state;
-    for (size_t i = 0; i < MESSAGE_RELATIONS_MAX; i++) {
-        listed[i] = (struct message_relation){.relation = slice_of("rewritten_as"), .mid = 2 + i};
-    }
-    original.relations = (union list_of_message_relation){{listed, MESSAGE_RELATIONS_MAX}};
-    for (uint64_t mid = 2; mid < 2 + COUNT; mid++) {
-        submit(related(mail("A", mid, "ann@corp.test", "delivered"), "rewritten_from", 1));
-    }
-    submit(original);
+    submit(with_file(submit_copies(COUNT, 3, "rewritten_as", "rewritten_from"), 1));
     check_count("threat", 0);
     submit(verdict(1));
     (void)settle();
+    check_count("threat", COUNT);
+    check_count("clean", 0);
+}
+
+/* One copy of a split is scanned. Several steps find it, and several more tell the others. */
+static void test_malware_of_a_very_large_split(void **state)
+{
+    enum { COUNT = 500 };
+    struct slice virus = slice_of("antivirus positive 'Troj/Test'");
+    struct message_record scanned =
+        related(mail("A", 2, "ann@corp.test", "delivered"), "split_from", 1);
+    (void)state;
+    submit(submit_copies(COUNT, 1, "split_into", "split_from"));
+    /* The oldest copy that is not listed is found last. */
+    CHECK_U64(highest("A", 2 + MESSAGE_RELATIONS_MAX, 2).email.mid, 1);
+    check_count("threat", 0);
+    scanned.verdicts = (union codec_texts){{&virus, 1}};
+    submit(scanned);
     check_count("threat", COUNT);
     check_count("clean", 0);
 }
@@ -830,6 +880,7 @@ int main(void)
         TEST(test_released_after_verdict),
         TEST(test_copies),
         TEST(test_very_many_copies),
+        TEST(test_malware_of_a_very_large_split),
         TEST(test_mid_used_again),
         TEST(test_campaign),
         TEST(test_newest_alerts_first),

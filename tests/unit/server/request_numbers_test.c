@@ -84,10 +84,26 @@ static void apply(struct command command)
     CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
 }
 
-static void put_batch(unsigned first)
+/* A filter of the newest records lets many other keys through for such a one. */
+static struct message_record make_with_many_keys(unsigned number, struct arena *scratch)
+{
+    struct message_record record = make_request(number, scratch);
+    struct record_observable *seen = arena_alloc(scratch, RECORD_OBSERVABLES_MAX, sizeof *seen);
+    for (unsigned i = 0; i < RECORD_OBSERVABLES_MAX; i++) {
+        char url[80];
+        (void)snprintf(url, sizeof url, "https://" HOST "/%u/%u", number, i);
+        seen[i] =
+            (struct record_observable){slice_of("url"), arena_copy(scratch, slice_of(url)), false};
+    }
+    record.observables = (union list_of_record_observable){{seen, RECORD_OBSERVABLES_MAX}};
+    return record;
+}
+
+static void put_batch(unsigned first, unsigned count,
+                      struct message_record (*make)(unsigned, struct arena *))
 {
     struct arena scratch = {0};
-    struct message_record *records = arena_alloc(&scratch, BATCH, sizeof *records);
+    struct message_record *records = arena_alloc(&scratch, count, sizeof *records);
     struct buffer bodies = {0};
     struct record_batch batch = {0};
     struct command command = {.type = COMMAND_RECORDS_PUT};
@@ -96,10 +112,10 @@ static void put_batch(unsigned first)
                                                 .arena = &scratch,
                                                 .bodies = &bodies,
                                                 .size_max = UINT32_MAX};
-    for (unsigned i = 0; i < BATCH; i++) {
-        records[i] = make_request(first + i, &scratch);
+    for (unsigned i = 0; i < count; i++) {
+        records[i] = make(first + i, &scratch);
     }
-    CHECK_OK(record_puts_make(&options, &(struct codec_list){records, BATCH}, &batch,
+    CHECK_OK(record_puts_make(&options, &(struct codec_list){records, count}, &batch,
                               &command.body.records_put.records));
     apply(command);
     buffer_release(&bodies);
@@ -170,6 +186,18 @@ static void check_link(void)
     arena_release(&report.arena);
 }
 
+/* The search finds these requests itself, so none is another. */
+static void check_link_or_host(void)
+{
+    struct report report = {.store = fixture.store, .end_at_ms = UINT64_MAX};
+    const struct search_plan plan = plan_of("url:http://" HOST "/bait or exact_domain:" HOST);
+    struct link_requests found = {.read_max = 100};
+    link_requests_find(&report, &plan, &found);
+    CHECK_OK(report.status);
+    CHECK_U64(found.pages + found.connections, 0);
+    arena_release(&report.arena);
+}
+
 /* Without time for reading, only keys can give an exact count. */
 static void check_count(const char *text, uint64_t expected)
 {
@@ -217,7 +245,7 @@ static void test_requests(void **state)
     apply((struct command){.type = COMMAND_INDEX_REKEY,
                            .body.index_rekey = {.steps = 1, .level = STORE_KEY_LEVEL_MAX}});
     for (unsigned first = 0; first < REQUESTS; first += BATCH) {
-        put_batch(first);
+        put_batch(first, BATCH, make_request);
     }
     CHECK_OK(store_flush(fixture.store));
     check_bytes(REQUESTS);
@@ -225,11 +253,18 @@ static void test_requests(void **state)
     save();
     check_bytes(REQUESTS - SEGMENT_RECORDS);
     check_link();
+    check_link_or_host();
     check_count("result:allowed", REQUESTS - blocked);
     check_count("result:blocked", blocked);
     check_count("class:web not result:allowed not result:blocked", 0);
     CHECK(may_find("domain:" HOST " class:web") && may_find("domain:no.example or user:user39"));
     CHECK(!may_find("domain:no.example") && !may_find("domain:" HOST " class:mail"));
+    put_batch(REQUESTS, 250, make_with_many_keys);
+    CHECK_OK(store_flush(fixture.store));
+    for (char name[] = "domain:a.example"; name[strlen("domain:")] <= 'z';
+         name[strlen("domain:")]++) {
+        CHECK(!may_find(name));
+    }
     fixture_close(&fixture);
     arena_release(&arena);
 }
