@@ -203,7 +203,8 @@ static void set_full(struct syslog_server *server, bool is_full, const char *why
         return;
     }
     (void)fprintf(stderr, "muster-feed: syslog %s%s\n",
-                  is_full ? "over TCP waits, and over UDP is dropped: " : "is received again", why);
+                  is_full ? "over TCP waits, and over UDP is dropped: " : "is received again",
+                  is_full ? why : "");
     for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
         if (is_full) {
             stream_pause(sender->stream);

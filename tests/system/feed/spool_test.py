@@ -200,6 +200,7 @@ def test_the_spare_file_makes_room(feed: Receiver) -> None:
         check(written >= 600, f"{written} lines are written")
         feed.start()
         feed.connect().close()
+    (feed.disk / "ballast").unlink()  # The mark of the loss needs a block in the spool.
     node = feed.node()
     has_all(node, 300)
     wait_for("the next run reports the loss", lambda: node.health.get("messages_lost") == told["syslog_unwritten"] > 0)
