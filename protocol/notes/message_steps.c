@@ -11,6 +11,7 @@
 #include "protocol/delivery.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_result.h"
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 
@@ -20,19 +21,12 @@ struct steps {
     union list_of_rpc_step list;
 };
 
-/* "451 4.7.1 Greylisted" for "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []". A gateway logs any answer
- * so, whatever the address. An answer of another form stays as it is. */
+/* "451 4.7.1 Greylisted". An answer of another form stays as it was logged. */
 static struct slice server_answer(struct slice logged, struct arena *arena)
 {
-    struct slice rest = logged;
-    (void)slice_take_until(&rest, " ");
-    if (!slice_skip(&rest, "- Unknown address error ('")) {
-        return logged;
-    }
-    const struct slice code = slice_take_until(&rest, "'");
-    const struct slice text =
-        slice_skip(&rest, ", ['") ? slice_take_until(&rest, "'") : (struct slice){0};
-    if (text.size == 0 || !slice_begins(rest, "])")) {
+    struct slice code;
+    const struct slice text = record_remote_answer(logged, &code);
+    if (code.size == 0) {
         return logged;
     }
     char *answer = arena_alloc(arena, logged.size, 1);

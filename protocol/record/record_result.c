@@ -168,35 +168,26 @@ static void explain_stop(const struct message_record *record, struct record_resu
     }
 }
 
-/*
- * Whatever the other side answers, the appliance logs it as an unknown address:
- *
- *     4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []
- *
- * This gives the answer's text, or all from the bracket on if it is not one plain line.
- */
-static struct slice remote_answer(struct slice response)
+struct slice record_remote_answer(struct slice logged, struct slice *code)
 {
-    static const char preamble[] = "Bounced by destination server with response: ";
+    *code = (struct slice){0};
+    (void)slice_skip(&logged, "Bounced by destination server with response: ");
     static const char mark[] = " - Unknown address error (";
-    if (slice_begins_caseless(response, preamble)) {
-        response = (struct slice){(const char *)response.data + sizeof preamble - 1,
-                                  response.size - (sizeof preamble - 1)};
-    }
     const char *at =
-        response.size == 0 ? NULL : memmem(response.data, response.size, mark, sizeof mark - 1);
+        logged.size == 0 ? NULL : memmem(logged.data, logged.size, mark, sizeof mark - 1);
     if (at == NULL) {
-        return response;
+        return logged;
     }
-    const char *end = (const char *)response.data + response.size;
-    at += sizeof mark - 2;
-    const char *first = memmem(at, (size_t)(end - at), "', ['", 5);
-    const char *quote = first == NULL ? NULL : memchr(first + 5, '\'', (size_t)(end - first - 5));
-    if (quote == NULL || quote == first + 5 ||
-        !slice_begins_caseless((struct slice){quote, (size_t)(end - quote)}, "'])")) {
-        return (struct slice){at, (size_t)(end - at)};
+    const struct slice all =
+        slice_between(at + sizeof mark - 2, (const char *)logged.data + logged.size);
+    struct slice rest = all;
+    const struct slice number = slice_skip(&rest, "('") ? slice_take_until(&rest, "'") : *code;
+    const struct slice text = slice_skip(&rest, ", ['") ? slice_take_until(&rest, "'") : *code;
+    if (text.size == 0 || !slice_begins(rest, "])")) {
+        return all;
     }
-    return (struct slice){first + 5, (size_t)(quote - first - 5)};
+    *code = number;
+    return text;
 }
 
 static void explain_passage(const struct delivery *delivery, struct record_result *result)
@@ -263,7 +254,8 @@ struct record_result delivery_result(const struct delivery *delivery)
     if (result.cause.size == 0) {
         result.reason = slice_of(record_reason_told(result.disposition, result.response));
     }
-    result.response = remote_answer(result.response);
+    struct slice code;
+    result.response = record_remote_answer(result.response, &code);
     return result;
 }
 

@@ -19,6 +19,10 @@
 /* One delivery in words, without its addresses. Texts borrow from the record. */
 struct record_result delivery_result(const struct delivery *delivery);
 
+/* An appliance logs any answer as "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []". This gives its text
+ * and its code. If it is not one plain line, it gives all from the bracket on, and no code. */
+struct slice record_remote_answer(struct slice logged, struct slice *code);
+
 /* Whether one time may stand for two like results. Ann gets a message at 9:00, and Bob's server takes it at 14:00, so
  * they do not share a result. 0 is an unknown time, and fits any. */
 bool record_result_times_agree(uint64_t one_ms, uint64_t other_ms);
