@@ -25,12 +25,12 @@ test('help desk: a name offers its addresses, and When narrows the mail', async 
     await page.getByText('Which address do you mean by “Zoe Quist”?').waitFor();
     assert.equal(await messages.count(), 0);
     await page.getByRole('button', { name: 'zoe.quist@example.com' }).click();
-    await page.getByText('ESA1 · MID 1').waitFor();
+    await page.getByText('ESA1:1').waitFor();
     assert.equal(await messages.count(), 2);
     await page.getByLabel('When').selectOption('Yesterday');
     await to.press('Enter');
-    await page.getByText('ESA1 · MID 1').waitFor({ state: 'detached' });
-    assert.match(await messages.innerText(), /MID 2/);
+    await page.getByText('ESA1:1').waitFor({ state: 'detached' });
+    assert.match(await messages.innerText(), /ESA1:2/);
     await to.fill('nobody@example.com');
     await to.press('Enter');
     await page.getByText('No message was found.').waitFor();
@@ -126,7 +126,7 @@ test('help desk: a late delivery has its own time, and a day before the logs has
     const to = page.getByLabel('To', exact);
     await to.fill('u0@example.com');
     await to.press('Enter');
-    await page.getByText('ESA1 · MID 7').waitFor();
+    await page.getByText('ESA1:7').waitFor();
     assert.deepEqual(await page.locator('.answer p').allInnerTexts(), [
       'Delivered to u0@example.com.',
       'Delivered to u1@example.com after 50 hours. 16 Dec, 11:00',

@@ -64,6 +64,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
     ({ serial, mid, at, state = '' }) =>
       serial === message.serial && mid === message.mid && at === message.at && ['waiting', 'declined'].includes(state),
   );
+  const name = message.mid ? `${message.serial}:${message.mid}` : message.serial;
   const unasked = held.filter(to => !standing.some(one => isSame(one.recipient, to)));
   return (
     <li class="desk-message">
@@ -94,12 +95,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
       </div>
       {!message.barred && <AskButton message={message} recipients={unasked} wanted={wanted} />}
       <p class="dim">
-        <Foreign
-          text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
-            .filter(Boolean)
-            .join(' · ')}
-          max={600}
-        />
+        <Foreign text={[message.from, message.message_id, name].filter(Boolean).join(' · ')} max={600} />
       </p>
     </li>
   );
