@@ -369,6 +369,7 @@ struct table_column {
     bool is_right;
     bool is_hidden;
     bool is_narrowed;
+    bool is_one_word; /* Its widest cell has no blank to wrap at. */
 };
 
 struct table {
@@ -395,6 +396,7 @@ static void fill_column(struct table *table, struct table_column *one, bool show
         }
         one->cells[i + 1] = text == room ? output_safe(&table->arena, slice_of(text)) : text;
         const size_t width = width_of(text);
+        one->is_one_word = width > one->width ? strchr(text, ' ') == NULL : one->is_one_word;
         one->width = width <= width_max ? number_max(one->width, width) : one->width;
     }
 }
@@ -431,10 +433,10 @@ static size_t narrowing_claim(const struct table_column *one, bool is_first)
         one->width <= number_max(width_min, strlen(one->column.title))) {
         return 0;
     }
-    return one->width * (format == COLUMN_TEXT      ? 6
-                         : format == COLUMN_ADDRESS ? 4
-                         : format == COLUMN_WRAPPED ? 3
-                                                    : 0);
+    if (format == COLUMN_WRAPPED) { /* An address is broken last. */
+        return one->is_one_word ? 1 : one->width * 3;
+    }
+    return format == COLUMN_TEXT ? one->width * 6 : one->width * 4 * (format == COLUMN_ADDRESS);
 }
 
 static bool narrow_one(struct table *table)

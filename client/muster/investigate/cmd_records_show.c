@@ -112,7 +112,7 @@ static int compare_steps(const void *left, const void *right)
 static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t count)
 {
     static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_WHOLE},
+        {"TIME", "at_ms", COLUMN_AGE},  {"MID", "mid", COLUMN_WHOLE},
         {"WHO", "who", COLUMN_WRAPPED}, {"WHAT", "what", COLUMN_WHOLE},
         {"WHY", "why", COLUMN_WRAPPED}, {"TIME ZONE", "at_ms", COLUMN_ZONE},
     };

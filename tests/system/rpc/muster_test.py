@@ -604,6 +604,11 @@ def test_a_narrow_table_keeps_what_tells_rows_apart(c: Checker) -> None:
         assert "@例え.example " in lines[2]
     piped = c.run("a huge cell", ["records", "search"], answers=c.node.answers, not_out=["\x1b"]).stdout.splitlines()
     assert (piped[1].count("請求書"), len(piped[2]) < 200) == (9, True)
+    step = {"at_ms": 1700000000000, "what": "quarantined", "who": "billing@invoice-portal-1.example",
+            "response": "a reason " * 9}
+    c.node.answers = {"records.show": {**c.node.answers["records.search"], "records": [{**rows[1], "steps": [step]}]}}
+    steps = shown(c, 80, "records", "show", "S:110").split("\nTIME")[1].splitlines()
+    assert " ago 110 billing@invoice-portal-1.example " in steps[1] and max(map(len, steps)) <= 80, steps
 
 
 def test_words_are_a_search_unless_they_are_pairs(c: Checker) -> None:
