@@ -18,7 +18,7 @@ RETIRED = {
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
     r"muster snapshot\b": "muster backup",
-    r"(?-i:^(OUTCOME|Outcome)$)": "RESULT",
+    r"(?-i:(^|\| )(OUTCOME|Outcome)($| \|))": "RESULT",
 }
 RETIRED_JAPANESE = {
     r"辞書|ディクショナリー": "ディクショナリ",

@@ -23,6 +23,7 @@ static const struct {
     {"state", "sending", "running (sending)"},
     {"state", "asked", "requested"},
     {"state", "done", "completed"},
+    {"state", "left", "skipped"},
     {"state", "no credentials", "no API client"},
     {"state", "credentials not verified yet", "API client not verified yet"},
     {"state", "credentials refused by the cloud", "Cisco XDR refused the API client"},
