@@ -193,7 +193,6 @@ test('one story: a page asks each question once', async () => {
   await site.visit({}, async page => {
     const asked: string[] = [];
     let streams = 0;
-    await page.goto('about:blank');
     /* Nothing changes. A page opens a stream again after as long as it waits between questions. */
     await page.route('**/api/v1/events', route => {
       streams++;
@@ -201,11 +200,14 @@ test('one story: a page asks each question once', async () => {
     });
     const note = (one: Request) => one.url().includes('/call/') && asked.push(`${one.url()} ${one.postData()}`);
     page.on('request', note);
-    await page.goto(`${site.address}/#/alerts`);
-    await until('the page could have asked again', async () => streams > 2);
-    await atRest(page);
-    page.off('request', note);
-    assert.ok(asked.length > 0);
-    assert.deepEqual(asked, [...new Set(asked)]);
+    for (const at of ['alerts', `reports?${IN_WEEK}`, 'overview', `messages?${IN_WEEK}`]) {
+      await page.goto('about:blank');
+      [asked.length, streams] = [0, 0];
+      await page.goto(`${site.address}/#/${at}`);
+      await until('the page could have asked again', async () => streams > (at === 'alerts' ? 2 : 1));
+      await atRest(page);
+      assert.ok(asked.length > 0);
+      assert.deepEqual(asked, [...new Set(asked)], `${at}: ${asked.filter((one, i) => asked.indexOf(one) < i)}`);
+    }
   });
 });

@@ -39,6 +39,7 @@ function keep(key: string, value: unknown): void {
 }
 
 export function forgetReplies(): void {
+  shared.clear();
   kept.clear();
 }
 
@@ -65,14 +66,22 @@ async function askNode<M extends Method>(method: M, params: Params<M>): Promise<
   }
 }
 
-const underWay = new Map<string, Promise<unknown>>();
+const shared = new Map<string, Promise<unknown>>();
+
+/* Parts of a page ask for these one after another, as they appear. */
+const askedInTurn: Method[] = ['report.flow', 'appliance.access'];
 
 /* Parts of a page that need the same answer share one call, unless something has changed since it began. */
 export async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
-  const key = JSON.stringify([method, params, changes.peek(), refreshes.peek(), allVersions()]);
-  const answer = underWay.get(key) ?? askNode(method, params).finally(() => underWay.delete(key));
-  underWay.set(key, answer);
-  return structuredClone(await answer) as Result<M>;
+  const place = askedInTurn.includes(method) && location.href;
+  const key = JSON.stringify([method, params, place, changes.peek(), refreshes.peek(), allVersions()]);
+  const forget = () => shared.delete(key);
+  if (!shared.has(key)) {
+    const answer = askNode(method, params);
+    shared.set(key, answer);
+    answer.then(() => (place ? setTimeout(forget, GAP_MS) : forget()), forget);
+  }
+  return structuredClone(await shared.get(key)) as Result<M>;
 }
 
 export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
