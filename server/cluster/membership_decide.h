@@ -95,6 +95,14 @@ bool membership_may_go(const struct membership_view *view, uint64_t node_id);
  * membership_decide(), or a moment more to learn who lives, may help that. */
 bool membership_may_stop(const struct membership_view *view);
 
+/* How long a leader that stops may prepare the others. An even number of voters means that a replacement is half done.
+ * A new leader may learn only after 1.9 s that one of three voters is silent. If it took that vote and stopped at 2 s,
+ * the one voter that is left could never decide again. */
+static inline uint64_t membership_stop_limit_ms(uint64_t voter_count)
+{
+    return voter_count % 2 == 0 ? 4000 : 2000;
+}
+
 /* Is it too early to say who lives? What membership_may_go() refuses then it may allow in a moment. */
 bool membership_is_new(const struct membership_view *view);
 

@@ -323,6 +323,17 @@ bool membership_lets_stop(struct membership *membership)
     return may;
 }
 
+bool membership_has_time(const struct membership *membership, uint64_t stopping_ms)
+{
+    struct consensus_status raft;
+    uint64_t voter_count = 0;
+    consensus_status(membership->daemon->consensus, &raft);
+    for (size_t i = 0; i < raft.member_count; i++) {
+        voter_count += raft.members[i].role == MEMBER_VOTER;
+    }
+    return stopping_ms < membership_stop_limit_ms(voter_count);
+}
+
 struct slice membership_why_not_out(struct membership *membership, uint64_t node_id)
 {
     return membership_lets_go(membership, node_id)

@@ -6,7 +6,7 @@
  * The state decides who is a member; this worker only follows it. So a leader that dies half way
  * leaves nothing that the next one would not see and finish.
  *
- * A leader that is stopped takes up to two seconds to replace the voters that are down, and then hands over.
+ * A leader that is stopped first replaces the voters that are down, and then hands over.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -48,5 +48,8 @@ bool membership_wait(struct membership *membership, uint64_t node_id, struct cal
 /* On a leader that is to stop: true when the others can do without it, or cannot be helped. Otherwise
  * the next step towards that is under way: ask again. */
 bool membership_lets_stop(struct membership *membership);
+
+/* Whether a leader that began to stop so long ago may still prepare the others. */
+bool membership_has_time(const struct membership *membership, uint64_t stopping_ms);
 
 #endif

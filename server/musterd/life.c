@@ -46,8 +46,7 @@
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
 
-#define DRAIN_MS 2000   /* For calls under way when the daemon stops. */
-#define PREPARE_MS 2000 /* For a leader to see to it that the others can do without it. */
+#define DRAIN_MS 2000 /* For calls under way when the daemon stops. */
 #define HAND_OVER_AFTER_MS                                                                         \
     500 /* A leader lets go by then, whatever the cloud still answers: its late
                                   calls bear keys that make them harmless. */
@@ -268,10 +267,11 @@ static void on_drained(void *context)
         return;
     }
     bool leads = daemon->event.role == CONSENSUS_LEADER;
-    bool has_time = clock_monotonic_ms() < life->stopped_at_ms + PREPARE_MS;
+    bool has_time = leads && membership_has_time(daemon->membership,
+                                                 clock_monotonic_ms() - life->stopped_at_ms);
     struct status status = OK;
     life->drained = true;
-    if (leads && has_time && !membership_lets_stop(daemon->membership)) {
+    if (has_time && !membership_lets_stop(daemon->membership)) {
         return; /* Again at the next tick. */
     }
     if (leads) {

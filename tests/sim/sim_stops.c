@@ -17,12 +17,12 @@
 
 #include <stdlib.h>
 
+#include "cluster/membership_decide.h"
 #include "raft_view.h"
 
 #define EPISODES 6U
 #define EPISODES_WHOLE 2U         /* Whole nodes take their time. */
 #define WRITES_AFTER_TIMEOUTS 30U /* Election time-outs until a write must be accepted. */
-#define DRAIN_MS 2000U            /* A node that stops has so long to put its house in order. */
 
 static uint64_t timeouts(const struct world *world, unsigned tenths)
 {
@@ -43,10 +43,12 @@ static void run_for(struct world *world, uint64_t time_ms)
  * and still answers them for a moment. */
 static void stop_in_order(struct world *world, struct sim_node *node)
 {
-    uint64_t until_ms = world->now_ms + DRAIN_MS;
+    const uint64_t since_ms = world->now_ms;
     world_say(world, "node %u is to stop", node->number);
     world->roles.stopping = node;
-    while (node_leads(node) && world->now_ms < until_ms && !roles_may_stop(node)) {
+    while (node_leads(node) &&
+           world->now_ms - since_ms < membership_stop_limit_ms(raft_view_voters(node->raft)) &&
+           !roles_may_stop(node)) {
         run_for(world, timeouts(world, 1));
     }
     uint64_t given_up_ms = world->now_ms + timeouts(world, 10);
