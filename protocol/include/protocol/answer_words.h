@@ -16,7 +16,7 @@
 void audit_line_word(struct rpc_audit_line *line, struct arena *arena);
 
 /* What a join's comment says after the names of its refusals: "[seen_registered] the appliance ...". */
-struct coded audit_join_comment(struct slice comment, struct arena *arena);
+struct coded audit_join_comment(struct slice text, struct arena *arena);
 
 /* The kinds of action by which the audit log can be filtered. */
 #define AUDIT_ACTIONS "response, case, alert, access, records, backup, xdr, appliance or cluster"

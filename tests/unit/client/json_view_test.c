@@ -54,7 +54,8 @@ static void test_rows(void **state)
     check_view(&rpc_token_codec, &token,
                "{\"token_id\":\"\",\"state\":\"\",\"created_at\":null,\"expires_at\":null,"
                "\"used_at\":null,\"used_by\":\"9007199254740993\",\"for_name\":\"\","
-               "\"created_by\":\"\"}");
+               "\"created_by\":\"\",\"refused_at\":null,\"refused_name\":\"\",\"refusal\":\"\","
+               "\"refusal_coded\":{\"code\":\"\",\"values\":[],\"text\":\"\"}}");
     struct rpc_forward forward = {.method = slice_of("x"),
                                   .params = {.data = "\x80\xff", .size = 2}};
     check_view(&rpc_forward_codec, &forward,
