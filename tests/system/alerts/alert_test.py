@@ -75,7 +75,7 @@ def convict(cluster: Cluster, record: Record, count: int) -> None:
 @pytest.fixture
 def cluster(world: World) -> Cluster:
     """One node."""
-    made = Cluster(world, 1)
+    made = Cluster(world, 1, web_user="nobody")
     made.form()
     return made
 
