@@ -9,11 +9,14 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/alloc.h"
 #include "base/secret.h"
 
+/* Each chunk is twice as large as the one before it, within these bounds, unless one allocation needs more. */
 #define CHUNK_SIZE_MIN 4096
+#define CHUNK_SIZE_MAX 32768
 
 struct arena_chunk {
     struct arena_chunk *older;
@@ -26,7 +29,9 @@ typedef void *(*allocator)(size_t size);
 
 static NEVER_INLINE bool add_chunk(struct arena *arena, size_t size, allocator allocate)
 {
-    size_t chunk_size = size > CHUNK_SIZE_MIN ? size : CHUNK_SIZE_MIN;
+    const size_t usual =
+        arena->newest == NULL ? CHUNK_SIZE_MIN : MIN(2 * arena->newest->size, CHUNK_SIZE_MAX);
+    const size_t chunk_size = MAX(size, usual);
     struct arena_chunk *chunk = allocate(sizeof *chunk + chunk_size);
     if (chunk == NULL) {
         return false;

@@ -283,6 +283,14 @@ struct status store_find_applied(struct store *store, struct arena *arena,
     return reader_end(&txn, store, true, "record");
 }
 
+struct status store_has_applied(struct store *store, uint64_t sequence, bool *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, NULL);
+    *out = sequence != 0 && record_next(&txn, sequence) == sequence;
+    return reader_end(&txn, store, true, "record");
+}
+
 struct visitor {
     const struct key_visit *visit;
     /* Of struct index_key: those of the present record. */

@@ -73,10 +73,19 @@ void store_forget_dead_readers(struct store *store)
     }
 }
 
-void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, struct head *head)
+static void read_head(struct txn *txn)
 {
     struct slice stored;
-    *head = (struct head){0};
+    *txn->head = (struct head){0};
+    if (txn_get(txn, TABLE_META, slice_of("head"), &stored)) {
+        txn_fail(txn, head_decode(stored, txn->head));
+    }
+}
+
+/* The caller fills `head`. */
+static void open_flushed(struct txn *txn, struct store *store, struct arena *arena,
+                         struct head *head)
+{
     *txn = (struct txn){.tables = store->tables,
                         .head = head,
                         .arena = arena,
@@ -95,9 +104,23 @@ void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, st
     if (rv != MDB_SUCCESS) {
         txn->mdb = NULL;
         txn->status = status_of_lmdb(rv, "begin to read");
-    } else if (txn_get(txn, TABLE_META, slice_of("head"), &stored)) {
-        txn_fail(txn, head_decode(stored, head));
     }
+}
+
+void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, struct head *head)
+{
+    struct flushed_head *kept = &store->flushed;
+    open_flushed(txn, store, arena, head);
+    const size_t id = failed(txn->status) ? 0 : mdb_txn_id(txn->mdb);
+    (void)pthread_mutex_lock(&kept->lock);
+    if (id != 0 && id == kept->txn_id) {
+        *head = kept->head;
+    } else {
+        read_head(txn);
+        kept->head = *head;
+        kept->txn_id = failed(txn->status) ? 0 : id;
+    }
+    (void)pthread_mutex_unlock(&kept->lock);
 }
 
 struct status flushed_end(struct txn *txn, struct store *store)
@@ -111,7 +134,9 @@ struct status flushed_end(struct txn *txn, struct store *store)
 void long_begin(struct txn *txn, struct store *store, struct head *head)
 {
     (void)pthread_rwlock_rdlock(&store->long_lock);
-    flushed_begin(txn, store, NULL, head);
+    /* A check of the whole store must see the stored head. */
+    open_flushed(txn, store, NULL, head);
+    read_head(txn);
 }
 
 struct status long_end(struct txn *txn, struct store *store)

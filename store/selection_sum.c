@@ -144,13 +144,17 @@ static void add_saved(struct summing *summing, struct txn *txn, uint64_t first, 
     buffer_release(&column.content);
 }
 
-static void add_record(struct summing *summing, struct txn *txn, uint64_t sequence)
+static void add_record(struct summing *summing, struct txn *txn, const struct summary *saved,
+                       size_t place)
 {
     struct record_row row;
     struct index_key key;
-    const uint64_t weight = record_row_get(txn, sequence, &row)
-                                ? measure_row(summing->selection, &row, summing->asked.number)
-                                : 0;
+    if (!record_row_get(txn, saved->first + place, &row)) {
+        return;
+    }
+    const uint64_t weight = (saved->cover[place / 64] >> place % 64 & 1U) != 0
+                                ? saved_number(saved, place)
+                                : measure_row(summing->selection, &row, summing->asked.number);
     while (weight > 0 && packed_keys_next(&row.keys, &key)) {
         if (key.kind == summing->asked.kind &&
             !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW)) &&
@@ -171,17 +175,21 @@ static void add_segment(struct summing *summing, size_t index, uint64_t *set, co
         !selection_read_begin(selection, &read)) {
         return;
     }
+    struct summary saved = {.first = selection->segments[index].first,
+                            .kind = selection_numbers_kind(summing->asked.number)};
     if (part == NULL) {
-        add_saved(summing, &read.txn, selection->segments[index].first, set + first);
+        add_saved(summing, &read.txn, saved.first, set + first);
+    } else {
+        read_saved(selection, &read.txn, set + first, &saved);
     }
     for (size_t word = 0; part != NULL && word < SEGMENT_WORDS; word++) {
         uint64_t bits = set[first + word] & part[first + word];
         set[first + word] &= ~bits;
         while (bits != 0) {
-            add_record(summing, &read.txn,
-                       selection->segments[index].first + word * 64 + bit_take(&bits));
+            add_record(summing, &read.txn, &saved, word * 64 + bit_take(&bits));
         }
     }
+    buffer_release(&saved.content);
     selection_read_end(selection, &read);
 }
 

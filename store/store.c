@@ -230,6 +230,7 @@ void store_detach(struct store *store)
     run_filters_forget(&store->filters);
     summary_cache_forget(&store->summaries);
     block_cache_forget(&store->blocks);
+    store->flushed.txn_id = 0;
     if (store->env != NULL) {
         mdb_env_close(store->env);
         store->env = NULL;
@@ -246,6 +247,7 @@ static bool init_locks(struct store *store)
                 pthread_rwlock_init(&store->read_lock, &attributes) == 0 &&
                 pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
                 pthread_mutex_init(&store->read_ahead.lock, NULL) == 0 &&
+                pthread_mutex_init(&store->flushed.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->tail.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->filters.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->blocks.lock, NULL) == 0 &&
@@ -309,6 +311,7 @@ void store_close(struct store *store)
     (void)pthread_rwlock_destroy(&store->read_lock);
     (void)pthread_rwlock_destroy(&store->long_lock);
     (void)pthread_mutex_destroy(&store->read_ahead.lock);
+    (void)pthread_mutex_destroy(&store->flushed.lock);
     (void)pthread_mutex_destroy(&store->tail.lock);
     (void)pthread_mutex_destroy(&store->blocks.lock);
     (void)pthread_mutex_destroy(&store->filters.lock);

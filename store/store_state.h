@@ -26,6 +26,14 @@
 #define STORE_FORMAT_PLAIN 2
 #define STORE_FORMAT 3
 
+/* The head of one commit, decoded: a search begins a dozen transactions, mostly on the same commit. */
+struct flushed_head {
+    pthread_mutex_t lock;
+    /* LMDB's number of that commit; 0 if there is none. */
+    size_t txn_id;
+    struct head head;
+};
+
 struct store {
     char *directory; /* Of an image that is looked at: its file. */
     unsigned env_flags;
@@ -57,6 +65,7 @@ struct store {
     pthread_rwlock_t read_lock;
     pthread_rwlock_t long_lock;
 
+    struct flushed_head flushed;
     struct read_ahead read_ahead;
     struct search_tail tail;
     struct run_filters filters;

@@ -55,7 +55,8 @@ static void note_message(struct txn *txn, struct key_filter filter, uint64_t seq
 struct status store_flush_for(struct store *store, const struct record_query *query)
 {
     struct unflushed *unflushed = &store->unflushed;
-    const struct key_filter filter = {.words = unflushed->filter, .count = UNFLUSHED_FILTER_WORDS};
+    const struct key_filter filter = {
+        .words = unflushed->filter, .count = UNFLUSHED_FILTER_WORDS, .stride = 1};
     uint64_t last = store->head.export.last_sequence;
     struct key_probe probe;
     struct txn txn;

@@ -416,8 +416,8 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
 }
 
-void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
-                          struct record_key_list *out)
+static void list_keys(const struct message_record *record, uint64_t level, bool derives,
+                      struct arena *arena, struct record_key_list *out)
 {
     /* The sender with and without a tag, MID, Message-ID and the From domain. */
     const size_t single = 5;
@@ -435,12 +435,30 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
     *out = (struct record_key_list){.items = arena_reserve(arena, count_max, sizeof(*out->items))};
     add_keys(&adder, &whole, has_roster);
-    record_derived_keys(&whole, &targets, level, arena, out);
-    add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
+    if (derives) {
+        record_derived_keys(&whole, &targets, level, arena, out);
+        add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
+    }
     add_target_keys(&adder, &targets);
     if (has_roster) {
         add_roster(adder, &whole);
     }
+}
+
+void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
+                          struct record_key_list *out)
+{
+    list_keys(record, level, true, arena, out);
+}
+
+void record_keys_for(const struct message_record *record, const struct record_key_list *asked,
+                     struct arena *arena, struct record_key_list *out)
+{
+    bool derives = false;
+    for (size_t i = 0; i < asked->count; i++) {
+        derives |= key_row_get(asked->items[i].kind)->level > 1;
+    }
+    list_keys(record, RECORD_KEYS_LEVEL_MAX, derives, arena, out);
 }
 
 void record_keys(const struct message_record *record, struct arena *arena,

@@ -951,6 +951,29 @@ static void replace_harmless_mark(struct collector *to, const struct message_rec
     *mark = to->list->items[--to->list->count];
 }
 
+/* Whether each key that record_has_keys() looks for has come by. */
+static bool has_seen_all(const struct collector *to)
+{
+    return to->only_looks && to->visit == NULL && to->seen == (1U << to->list->count) - 1;
+}
+
+static void collect_hosts(struct collector *to, const struct message_record *record,
+                          const struct codec_list *targets)
+{
+    const struct record_observable *observables = record->observables.items;
+    const struct slice *urls = targets->items;
+    for (size_t i = 0; i < record->observables.count; i++) {
+        if (slice_equal(observables[i].type, slice_of("domain"))) {
+            collect_parents(to, RECORD_KEY_PARENT_DOMAIN, observables[i].value);
+        } else if (slice_begins(observables[i].type, "ip")) {
+            collect_networks(to, observables[i].value);
+        }
+    }
+    for (size_t i = 0; i < targets->count; i++) {
+        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, record_url_host(urls[i]));
+    }
+}
+
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
 static void derive(struct collector *to, const struct message_record *stored,
                    const struct codec_list *targets)
@@ -958,13 +981,14 @@ static void derive(struct collector *to, const struct message_record *stored,
     struct message_record shown = *stored;
     const struct message_record *record = &shown;
     record_add_caption(&shown, to->arena);
-    const struct record_observable *observables = record->observables.items;
-    const struct slice *urls = targets->items;
     struct record_key *harmless = NULL;
     collect_results(to, record);
     if (record_is_counted(record)) {
         collect_class(to, record); /* Reports count by these, so they come first. */
         collect_signatures(to, stored);
+    }
+    if (has_seen_all(to)) {
+        return;
     }
     collect_email(to, record);
     collect_deliveries(to, stored);
@@ -972,6 +996,9 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_category(to, stored);
     collect_gateways(to, record);
     collect_details(to, stored);
+    if (has_seen_all(to)) {
+        return;
+    }
     if (record_form_of(stored)->kind == RECORD_MESSAGE) {
         harmless = collect_part_marks(to, stored);
         collect_not_stored(to, stored);
@@ -984,15 +1011,7 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_extensions(to, record);
     collect_request_file(to, stored);
     collect_amounts(to, stored);
-    for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(observables[i].type, slice_of("domain"))) {
-            collect_parents(to, RECORD_KEY_PARENT_DOMAIN, observables[i].value);
-        }
-        collect_networks(to, observables[i].value);
-    }
-    for (size_t i = 0; i < targets->count; i++) {
-        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, record_url_host(urls[i]));
-    }
+    collect_hosts(to, record, targets);
     collect_sender(to, record);
     collect_words(to, RECORD_KEY_WORD, header_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
@@ -1079,12 +1098,12 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
     if (record_key_may_be_missing(asked->items[0].kind)) {
         derive_indexed(&to, record);
     } else {
-        record_keys(record, arena, &stored);
+        record_keys_for(record, asked, arena, &stored);
         for (size_t i = 0; i < stored.count; i++) {
             collect(&to, stored.items[i].kind, stored.items[i].value);
         }
     }
-    return to.seen == (1U << asked->count) - 1;
+    return has_seen_all(&to);
 }
 
 bool record_key_may_be_missing(enum record_key_kind kind)

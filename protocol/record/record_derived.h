@@ -17,6 +17,10 @@ void record_derived_keys(const struct message_record *record, const struct codec
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
                                 char room[RECORD_KEY_SIZE_MAX + 1]);
 
+/* As record_keys(), but without the derived keys if none of their kinds is asked for. */
+void record_keys_for(const struct message_record *record, const struct record_key_list *asked,
+                     struct arena *arena, struct record_key_list *out);
+
 /* Whether a record has all these keys of record_question(), or would without a limit on derived keys. */
 bool record_has_keys(const struct message_record *record, struct arena *arena,
                      struct record_key_list *asked);

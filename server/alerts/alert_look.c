@@ -68,6 +68,9 @@ struct looker {
     uint64_t imports_through;
     /* The last sequence of the page that is looked at. */
     uint64_t page_end;
+    /* Whether a recent verdict on a file may make old mail news, and the `page_end` for which that was asked. */
+    bool has_recent_verdict;
+    uint64_t verdicts_through;
     /* Each may become a finding at the end. */
     struct account_activity accounts[STORE_FINDINGS_MAX];
     size_t account_count;
@@ -608,6 +611,14 @@ static struct status find_news(struct looker *looker, const struct record_view *
     if (!record_verdicts_have(record->verdicts.items, record->verdicts.count, "malware")) {
         return OK;
     }
+    if (looker->verdicts_through != looker->page_end) {
+        looker->verdicts_through = looker->page_end;
+        looker->has_recent_verdict = convicted_files_may_be_newer(
+            look->store, look->now_ms - number_min(look->now_ms, LIVE_NEWS_MS), arena);
+    }
+    if (!looker->has_recent_verdict) {
+        return OK;
+    }
     status = convicted_files_find(look->store, record, arena, &files);
     if (!failed(status)) {
         status = is_recent(looker, view, files.newest_ms, files.newest_ms, &counts);
@@ -958,15 +969,15 @@ static struct status look_at_page(struct looker *looker)
 {
     struct alert_look *look = looker->look;
     struct arena arena = {0};
+    struct arena scratch = {0};
     struct codec_list page = {0};
     uint64_t passed = look->through;
     struct status status = store_records_after(look->store, &arena, &passed, PAGE_COUNT, &page);
     const struct record_view *views = page.items;
     looker->page_end = passed;
     for (size_t i = 0; !failed(status) && i < page.count && !look->has_more; i++) {
-        struct arena scratch = {0};
         status = look_at_record(looker, &views[i], &scratch);
-        arena_release(&scratch);
+        arena_reset(&scratch);
         if (looker->is_waiting) {
             break;
         }
@@ -977,6 +988,7 @@ static struct status look_at_page(struct looker *looker)
         look->has_more = passed == look->through && page.count == 0;
         look->through = passed;
     }
+    arena_release(&scratch);
     arena_release(&arena);
     return status;
 }

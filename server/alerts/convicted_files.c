@@ -69,18 +69,35 @@ bool convicted_files_include(const struct convicted_files *earlier,
            (has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0}));
 }
 
+/* Verdict records have no key of their own, but few messages share these two with them. */
+static struct record_query query_verdicts(void)
+{
+    return (struct record_query){
+        .keys = {{RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))},
+                 {RECORD_KEY_VERDICT, slice_of("malware")}},
+        .key_count = 2,
+        .kind = RECORD_MESSAGE,
+    };
+}
+
+bool convicted_files_may_be_newer(struct store *store, uint64_t since_ms, struct arena *arena)
+{
+    struct record_query query = query_verdicts();
+    struct codec_list page = {0};
+    uint64_t next = 0;
+    query.since_ms = since_ms;
+    return failed(store_find(store, arena, &query, 1, &page, &next)) || page.count > 0 || next != 0;
+}
+
 /* The file's withdrawn verdicts are taken out of `standing`. */
 static struct status examine_file(struct store *store, const struct message_record *message,
                                   struct message_attachment file, struct arena *arena,
                                   union codec_texts *standing, struct convicted_files *out)
 {
-    const struct record_query query = {
-        .keys = {{RECORD_KEY_SHA256, file.sha256},
-                 {RECORD_KEY_VERDICT, slice_of("malware")},
-                 {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
-        .key_count = 3,
-        .kind = RECORD_MESSAGE,
-    };
+    struct record_query query = query_verdicts();
+    /* The rarest key comes first. */
+    query.keys[query.key_count++] = query.keys[0];
+    query.keys[0] = (struct index_key){RECORD_KEY_SHA256, file.sha256};
     struct codec_list page = {0};
     struct record_position position = {0};
     struct status status = store_find_newest(store, arena, &query, VERDICTS_MAX, &page, &position);

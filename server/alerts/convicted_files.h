@@ -44,6 +44,9 @@ MUST_USE struct status convicted_files_find(struct store *store,
                                             const struct message_record *message,
                                             struct arena *arena, struct convicted_files *out);
 
+/* False if it is certain that no file has got a verdict after delivery at or after this time. */
+bool convicted_files_may_be_newer(struct store *store, uint64_t since_ms, struct arena *arena);
+
 /* Whether what was found in an earlier revision includes this file. */
 bool convicted_files_include(const struct convicted_files *earlier,
                              const struct convicted_file *one);

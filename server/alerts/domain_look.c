@@ -5,7 +5,6 @@
  */
 #include "domain_look.h"
 
-#include <search.h>
 #include <stdlib.h>
 
 #include "base/alloc.h"
@@ -19,6 +18,7 @@
 #include "protocol/record_making.h"
 #include "search/message_finder.h"
 #include "store/domain_list.h"
+#include "store/find_applied.h"
 
 #define PLAIN_HOST_COUNT (1U << 16U)
 #define HOSTS_MAX MESSAGE_OUTCOMES_MAX
@@ -26,11 +26,13 @@
 
 /* Domains that are remembered, with about 100 bytes each. Beyond that, each review reads the mail. */
 #define SEEN_MAX 200000U
+#define SEEN_SLOT_COUNT (1U << 18U)
 
 /* The own domains are learnt at each look until so much mail has told of them, and then after this pause. */
 #define OWN_SAMPLE_MIN 500U
 #define OWN_PAUSE_MS (10 * MINUTE_MS)
 
+_Static_assert(SEEN_MAX < SEEN_SLOT_COUNT, "a search of the slots ends");
 _Static_assert(STORE_DOMAIN_NOTES_MAX > 2 * HOSTS_MAX, "a look has space for a message");
 
 /* ---- What is kept ---- */
@@ -48,14 +50,9 @@ bool domain_look_has_space(const struct domain_look *look)
            STORE_DOMAIN_NOTES_MAX;
 }
 
-static void keep_node(void *node)
-{
-    (void)node;
-}
-
 void domain_look_release(struct domain_look *look)
 {
-    tdestroy(look->seen_tree, keep_node);
+    free(look->seen_slots);
     buffer_release(&look->seen);
     domain_index_release(&look->changed);
     domain_index_release(&look->index);
@@ -102,7 +99,8 @@ static void read_partners(struct domain_look *look)
         domain_index_add(&look->index, all.items[i].domain)->written_ms = all.items[i].written_ms;
     }
     look->plain_hosts = alloc_zeroed(PLAIN_HOST_COUNT, sizeof *look->plain_hosts);
-    look->salt = look->now_ms;
+    look->seen_slots = alloc_zeroed(SEEN_SLOT_COUNT, sizeof *look->seen_slots);
+    look->salt = look->seen_salt = look->now_ms;
     /* An earlier leader may have compared mail of any time. */
     look->newest_ms = look->counters.mark > 0 ? look->now_ms : 0;
     look->is_read = true;
@@ -255,24 +253,20 @@ static void note_match(struct domain_look *look, struct resemblance match, uint6
 
 static size_t count_seen(const struct domain_look *look)
 {
-    return look->seen.size / sizeof(struct slice *);
-}
-
-static int compare_seen(const void *left, const void *right)
-{
-    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+    return look->seen.size / sizeof(struct slice);
 }
 
 static void remember(struct domain_look *look, struct slice domain)
 {
-    if (count_seen(look) == SEEN_MAX || tfind(&domain, &look->seen_tree, compare_seen) != NULL) {
-        return;
+    const struct slice *seen = (const void *)look->seen.data;
+    size_t at = store_hash(look->seen_salt, domain) % SEEN_SLOT_COUNT;
+    while (look->seen_slots[at] != 0 && !slice_equal(seen[look->seen_slots[at] - 1], domain)) {
+        at = (at + 1) % SEEN_SLOT_COUNT;
     }
-    struct slice *kept = arena_alloc(&look->index.arena, 1, sizeof *kept);
-    *kept = arena_copy(&look->index.arena, domain);
-    buffer_append(&look->seen, &kept, sizeof(struct slice *));
-    if (tsearch(kept, &look->seen_tree, compare_seen) == NULL) {
-        look->status = fail(STATUS_NO_MEMORY, "remember a domain");
+    if (look->seen_slots[at] == 0 && count_seen(look) < SEEN_MAX) {
+        const struct slice kept = arena_copy(&look->index.arena, domain);
+        buffer_append(&look->seen, &kept, sizeof kept);
+        look->seen_slots[at] = (uint32_t)count_seen(look);
     }
 }
 
@@ -327,22 +321,12 @@ static void note_partner(struct domain_look *look, struct slice site, uint64_t a
 
 /* ---- One message ---- */
 
-/* This is FNV-1a, which begins with the salt. */
-static uint64_t hash_host(uint64_t salt, struct slice host)
-{
-    uint64_t hash = salt * UINT64_C(0x9e3779b97f4a7c15);
-    for (size_t i = 0; i < host.size; i++) {
-        hash = (hash ^ ((const uint8_t *)host.data)[i]) * UINT64_C(0x100000001b3);
-    }
-    return hash;
-}
-
 static void note_host(struct domain_look *look, struct slice host, uint64_t at_ms, bool is_written,
                       struct arena *scratch)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    const uint64_t hash = hash_host(look->salt, host);
-    uint64_t *plain = &look->plain_hosts[(hash ^ hash >> 32U) % PLAIN_HOST_COUNT];
+    const uint64_t hash = store_hash(look->salt, host);
+    uint64_t *plain = &look->plain_hosts[hash % PLAIN_HOST_COUNT];
     if ((*plain == hash && !is_written) ||
         !record_key_normalise(RECORD_KEY_DOMAIN, host, buffer, &host)) {
         return;
@@ -460,11 +444,11 @@ static void compare_changed(void *context, const struct partner_view *entry)
 /* False if the review that is asked for can find nothing. */
 static bool needs_mail(const struct domain_look *look)
 {
-    const struct slice *const *seen = (const void *)look->seen.data;
+    const struct slice *seen = (const void *)look->seen.data;
     bool needs = look->seen_from_ms == 0 || look->seen_from_ms > look->counters.review_ms ||
                  count_seen(look) == SEEN_MAX;
     for (size_t i = 0; !needs && i < count_seen(look); i++) {
-        struct suspect suspect = {.domain = *seen[i]};
+        struct suspect suspect = {.domain = seen[i]};
         if (domain_index_read_name(suspect.domain, &suspect.name)) {
             domain_index_search(&look->changed, &suspect.name, &suspect, compare_changed);
         }

@@ -63,9 +63,11 @@ struct domain_look {
 
     /* `seen` has the domains of all mail from this time on that was looked at. 0: of no time. */
     uint64_t seen_from_ms;
-    /* A tsearch() tree, and a list of the same struct slice pointers. They lie in the arena of `index`. */
-    void *seen_tree;
+    /* Of struct slice. The texts lie in the arena of `index`. */
     struct buffer seen;
+    /* A hash table of the places in `seen`, which count from 1. */
+    uint32_t *seen_slots;
+    uint64_t seen_salt;
     /* What has become protected, or protected earlier, since the last review began. */
     struct domain_index changed;
 };

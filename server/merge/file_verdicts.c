@@ -404,21 +404,7 @@ static struct status find_withdrawal(struct file_step *step, struct malicious_fi
     return status;
 }
 
-/* The record that calls the file malicious may be gone, as after the undoing of an import. */
-static struct status has_source(struct store *store, struct arena *arena,
-                                const struct malicious_file *file, bool *out)
-{
-    const struct record_query source = {.keys = {{RECORD_KEY_VERDICT, slice_of(FILE_FINDING)}},
-                                        .key_count = 1,
-                                        .before_sequence = file->sequence + 1};
-    struct codec_list found = {0};
-    uint64_t next = 0;
-    const struct status status = store_find_applied(store, arena, &source, 1, &found, &next);
-    *out = found.count > 0 && ((const struct record_view *)found.items)->sequence == file->sequence;
-    return status;
-}
-
-/* Without the file's source, all is loaded anew. */
+/* The record that calls the file malicious may be gone, as after the undoing of an import. All is then loaded anew. */
 static struct status start_sweep(struct file_verdicts *worker)
 {
     struct file_table *table = &worker->table;
@@ -426,10 +412,9 @@ static struct status start_sweep(struct file_verdicts *worker)
     bool is_stored = true;
     uint64_t malicious_ms = 0;
     const struct status status =
-        file == worker->undone
-            ? file_find_malicious_applied(worker->step.store, digest_of(file), &worker->ignored,
-                                          &malicious_ms)
-            : has_source(worker->step.store, &worker->step.arena, file, &is_stored);
+        file == worker->undone ? file_find_malicious_applied(worker->step.store, digest_of(file),
+                                                             &worker->ignored, &malicious_ms)
+                               : store_has_applied(worker->step.store, file->sequence, &is_stored);
     worker->step.read_size += FILE_QUERY_SIZE;
     if (failed(status)) {
         return status;
@@ -675,7 +660,7 @@ static bool still_holds(struct store *store, struct arena *arena, struct malicio
     }
     file->is_unasked = file->is_unasked && !is_withdrawn(file);
     return !failed(status) && !is_withdrawn(file) &&
-           !failed(has_source(store, arena, file, &is_stored)) && is_stored;
+           !failed(store_has_applied(store, file->sequence, &is_stored)) && is_stored;
 }
 
 void file_verdicts_mark(struct file_verdicts *worker, struct store *store, struct arena *arena,

@@ -17,7 +17,7 @@ static uint64_t hash_of(const struct index_key *key)
 
 static uint64_t *word_of(struct key_filter filter, uint64_t hash)
 {
-    return &filter.words[hash >> 32U & (filter.count - 1)];
+    return &filter.words[(hash >> 32U & (filter.count - 1)) * filter.stride];
 }
 
 static void add(struct key_filter filter, const struct index_key *key)

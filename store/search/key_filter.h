@@ -12,6 +12,8 @@
 struct key_filter {
     uint64_t *words;
     size_t count; /* A power of two. */
+    /* The distance from one word of the filter to the next. */
+    size_t stride;
 };
 
 /* The keys of a query, hashed once. */

@@ -19,13 +19,16 @@ static bool may_fit(struct search_tail *tail, struct txn *txn, const struct key_
                     uint64_t sequence)
 {
     size_t place = sequence % INDEX_STEP;
-    const struct key_filter filter = {.words = tail->filters[place], .count = TAIL_FILTER_WORDS};
+    const struct key_filter filter = {
+        .words = &tail->filters[0][place], .count = TAIL_FILTER_WORDS, .stride = INDEX_STEP};
     if (tail->sequences[place] != sequence) {
         struct record_row row;
         if (!record_row_get(txn, sequence, &row)) {
             return false; /* Not remembered: a search that began earlier may still see it. */
         }
-        memset(tail->filters[place], 0, sizeof tail->filters[place]);
+        for (size_t i = 0; i < TAIL_FILTER_WORDS; i++) {
+            tail->filters[i][place] = 0;
+        }
         key_filter_add(filter, &row);
         tail->sequences[place] = sequence;
     }

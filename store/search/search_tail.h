@@ -12,7 +12,7 @@
 
 #include "search_index.h"
 
-#define TAIL_FILTER_WORDS 8
+#define TAIL_FILTER_WORDS 32
 
 struct search_tail {
     pthread_mutex_t lock;
@@ -20,7 +20,8 @@ struct search_tail {
     uint64_t keyed;
     uint64_t generation;
     uint64_t sequences[INDEX_STEP]; /* Whose filter stands at this place; 0: nobody's. */
-    uint64_t filters[INDEX_STEP][TAIL_FILTER_WORDS];
+    /* A search reads the same few words of each filter, so these stand together. */
+    uint64_t filters[TAIL_FILTER_WORDS][INDEX_STEP];
 };
 
 /* When the store gets another state. No search runs meanwhile. */

@@ -17,6 +17,9 @@ MUST_USE struct status store_find_applied(struct store *store, struct arena *are
                                           const struct record_query *query, size_t count_max,
                                           struct codec_list *out, uint64_t *next);
 
+/* Whether a record has this sequence. No block is decompressed for that. */
+MUST_USE struct status store_has_applied(struct store *store, uint64_t sequence, bool *out);
+
 /* A visit of records, the last stored first. */
 struct key_visit {
     /* Only the records with this key, unless its value is empty. */

@@ -11,7 +11,7 @@
 
 #define PIECE_SIZE ((size_t)3008)
 
-/* Returns the first of three pieces, which a new arena takes from three chunks. */
+/* Returns the first of three pieces, which a new arena takes from several chunks. */
 static const char *use(struct arena *arena)
 {
     char *pieces[3];
