@@ -17,6 +17,7 @@
 #include "record_store.h"
 #include "store/alerts.h"
 #include "store/command.h"
+#include "store/find_applied.h"
 #include "store/retention_class.h"
 #include "store_fixture.h"
 #include "store_script.h"
@@ -874,6 +875,28 @@ static void test_alert_scan_is_not_cached(void **state)
     CHECK(store->blocks.size > 0);
 }
 
+static bool has_applied(uint64_t sequence)
+{
+    bool has = false;
+    CHECK_OK(store_has_applied(world.store.store, sequence, &has));
+    return has;
+}
+
+static void test_existence_needs_no_block(void **state)
+{
+    (void)state;
+    submit_new(1000);
+    submit_new(24);
+    compress_all();
+    submit_new(1);
+    block_cache_forget(&world.store.store->blocks);
+    CHECK(!has_applied(0) && has_applied(1) && has_applied(1025) && !has_applied(1026));
+    CHECK_U64(world.store.store->blocks.size, 0);
+    (void)apply_both(advance_command(0, 1024));
+    trim_below(2);
+    CHECK(!has_applied(1) && has_applied(2));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -889,6 +912,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_damage_before_new_records, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_faults, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_alert_scan_is_not_cached, open_world, close_world),
+        cmocka_unit_test_setup_teardown(test_existence_needs_no_block, open_world, close_world),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -83,6 +83,15 @@ static void pair_close(struct pair *pair)
     fixture_close(&pair->follower);
 }
 
+static uint64_t read_flushed_index(struct store *store)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, NULL, &head);
+    CHECK_OK(flushed_end(&txn, store));
+    return head.applied_index;
+}
+
 static void test_install(void **state)
 {
     struct pair pair;
@@ -90,7 +99,12 @@ static void test_install(void **state)
     struct stat info;
     (void)state;
     pair_open(&pair);
+    CHECK_OK(store_flush(pair.follower.store));
+    CHECK_U64(read_flushed_index(pair.follower.store), 9);
     CHECK_OK(store_image_install(pair.follower.store, pair.image, 22));
+    /* The new file's last commit may have the same number as that of the old one. */
+    CHECK_U64(pair.follower.store->flushed.txn_id, 0);
+    CHECK_U64(read_flushed_index(pair.follower.store), 22);
     check_same(&pair.leader, &pair.follower);
     CHECK_U64(store_flushed_index(pair.follower.store), 22);
     path_in(&pair.follower, "data.mdb.old", old);
