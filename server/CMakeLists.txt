@@ -165,6 +165,7 @@ add_room(server
         merge/hand_over_parts.c
         merge/hand_over_undo.c
         merge/ingest.c
+        merge/interim_record.c
         merge/judgement_finder.c
         merge/likeness.c
         merge/message_chain.c

@@ -64,6 +64,7 @@ void record_view_fill(struct txn *txn, uint64_t sequence, const struct record_ro
         .body = copy(txn, row->body),
         .fate = fate_of(txn, sequence, row),
         .is_out_of_order = (row->flags & RECORD_FLAG_REPLACED) != 0,
+        .interim = record_row_interim(row),
     };
 }
 

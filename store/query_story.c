@@ -43,13 +43,15 @@ static void read_story(struct txn *txn, struct store *store, struct story_query 
     }
     uint64_t sequences[RECORD_REVISIONS_MAX];
     const bool takes_all = query->after_sequence == 0 && count_max < RECORD_REVISIONS_MAX;
+    const size_t wanted = count_max + (query->skips_interim ? STORE_INTERIM_MAX : 0);
     const size_t found =
-        record_story(txn, query, takes_all ? count_max : RECORD_REVISIONS_MAX, sequences);
+        record_story(txn, query, takes_all ? wanted : RECORD_REVISIONS_MAX, sequences);
     size_t count = 0;
     for (size_t i = 0; i < found; i++) {
         sequences[count] = sequences[i];
         count += sequences[count] > query->after_sequence;
     }
+    count = query->skips_interim ? record_count_to_interim(txn, sequences, count) : count;
     const size_t first = query->below != 0 && count > count_max ? count - count_max : 0;
     for (size_t i = first; i < count && out->count < count_max; i++) {
         struct record_row row;

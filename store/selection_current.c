@@ -188,7 +188,8 @@ static size_t examine_word(struct pruning *pruning, struct txn *txn, size_t word
     for (; bits != 0; count++) {
         uint64_t sequence = selection_sequence(pruning->selection, word, bit_take(&bits));
         struct record_row row;
-        if (record_row_get(txn, sequence, &row) && query_fits(query, &row)) {
+        if (record_row_get(txn, sequence, &row) && record_row_interim(&row) == 0 &&
+            query_fits(query, &row)) {
             (void)examine_id(pruning, txn, &row);
         } else {
             drop(pruning, sequence);
@@ -296,15 +297,17 @@ static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t
         (void)examine_id(pruning, txn, &row);
         return;
     }
-    const uint64_t before = search_replaced(txn, sequence, &row, &replaced);
+    /* An interim record counts as replaced from the start. */
+    const bool is_interim = record_row_interim(&row) != 0;
+    const uint64_t before = is_interim ? sequence : search_replaced(txn, sequence, &row, &replaced);
     const bool is_indexed = sequence < pruning->selection->unindexed;
     bool is_final = before == 0;
     if ((row.flags & RECORD_FLAG_MOVED) != 0) {
         note_retried(pruning, txn, row.observed_at_ms);
         (void)examine_id(pruning, txn, &row);
-    } else if (before != 0 && before != sequence &&
-               (has_same_start(&row, &replaced) ||
-                has_joined_scan(pruning->selection, txn, &row, &replaced))) {
+    } else if (is_interim || (before != 0 && before != sequence &&
+                              (has_same_start(&row, &replaced) ||
+                               has_joined_scan(pruning->selection, txn, &row, &replaced)))) {
         is_final = is_indexed && add_replaced(&summary->content, before);
         drop(pruning, before);
     } else if (before != 0 && record_row_get(txn, sequence, &row)) {

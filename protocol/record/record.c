@@ -416,8 +416,20 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
 }
 
-void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
-                          struct record_key_list *out)
+static void list_addresses(const struct message_record *record, struct buffer *out)
+{
+    const size_t count = record->recipients.count;
+    for (size_t i = 0; i < count + record->outcomes.count; i++) {
+        const struct slice address =
+            i < count ? record->recipients.items[i] : record->outcomes.items[i - count].recipient;
+        buffer_append(out, address.data, address.size);
+        buffer_append(out, "\n", 1);
+    }
+}
+
+void record_keys_beside_roster(const struct message_record *record, uint64_t level,
+                               struct arena *arena, struct record_key_list *out,
+                               struct buffer *addresses)
 {
     /* The sender with and without a tag, MID, Message-ID and the From domain. */
     const size_t single = 5;
@@ -438,9 +450,17 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
     record_derived_keys(&whole, &targets, level, arena, out);
     add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
     add_target_keys(&adder, &targets);
-    if (has_roster) {
+    if (has_roster && addresses != NULL) {
+        list_addresses(&whole, addresses);
+    } else if (has_roster) {
         add_roster(adder, &whole);
     }
+}
+
+void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
+                          struct record_key_list *out)
+{
+    record_keys_beside_roster(record, level, arena, out, NULL);
 }
 
 void record_keys(const struct message_record *record, struct arena *arena,

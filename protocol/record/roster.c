@@ -322,6 +322,73 @@ static struct slice write_lines(const struct entries *all, struct arena *arena)
     return kept;
 }
 
+/* ---- Changes ---- */
+
+struct slice roster_changes(struct slice later, struct slice earlier, struct arena *arena)
+{
+    if (!roster_follows(later, earlier)) {
+        return (struct slice){0};
+    }
+    struct reader reader = {.rest = later};
+    struct buffer changed = {0};
+    struct entry entry;
+    struct slice domain;
+    while (read_line(&reader, &entry, &domain)) {
+        const char *letter = (const char *)entry.address.data - 1;
+        if (changed.size == 0 ||
+            *letter != ((const char *)earlier.data)[letter - (const char *)later.data]) {
+            entry.address =
+                domain.size > 0 ? complete(entry.address, domain, arena) : entry.address;
+            buffer_append(&changed, &entry, sizeof entry);
+        }
+    }
+    const struct slice text =
+        write_lines(&(struct entries){(void *)changed.data, changed.size / sizeof entry}, arena);
+    buffer_release(&changed);
+    return text;
+}
+
+/* Read on to the line of the recipient whom `wanted` has just read as `entry`. False if there is none. */
+static bool seek_line(struct reader *reader, const struct reader *wanted, const struct entry *entry,
+                      struct entry *out)
+{
+    struct slice domain;
+    const bool has_domain = domain_of(entry->address).size > 0;
+    while (read_line(reader, out, &domain) && out->rid <= entry->rid) {
+        if (out->rid == entry->rid &&
+            slice_equal(record_mailbox_of(out->address), record_mailbox_of(entry->address)) &&
+            (domain_of(out->address).size > 0) == has_domain &&
+            (!has_domain || slice_equal(reader->domain, wanted->domain))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool roster_update(struct slice whole, struct slice changes, struct arena *arena, struct slice *out)
+{
+    struct reader reader = {.rest = whole};
+    struct reader changed = {.rest = changes};
+    struct entry entry;
+    struct entry known;
+    struct slice domain;
+    char *copy = NULL;
+    while (!slice_equal(whole, changes) && read_line(&changed, &entry, &domain)) {
+        if (!seek_line(&reader, &changed, &entry, &known)) {
+            return false;
+        }
+        if (entry.state > known.state) {
+            copy = copy != NULL
+                       ? copy
+                       : memcpy(arena_reserve(arena, whole.size, 1), whole.data, whole.size);
+            copy[(const char *)known.address.data - 1 - (const char *)whole.data] =
+                states[entry.state].letter;
+        }
+    }
+    *out = (struct slice){copy != NULL ? copy : whole.data, whole.size};
+    return true;
+}
+
 /* ---- Outcomes ---- */
 
 /* NULL if the roster has none for this outcome. */
@@ -409,11 +476,29 @@ void roster_expand(struct message_record *record, struct arena *arena)
     message_record_settle(record);
 }
 
+/* Whether the entries, which are in the order of their numbers, say all that the outcomes do. */
+static bool include_all(const struct entries *all, union list_of_message_outcome list)
+{
+    bool include = true;
+    for (size_t i = 0; include && i < list.count; i++) {
+        const struct message_outcome *outcome = &list.items[i];
+        const struct entry *entry = find_entry(all, outcome);
+        include = message_disposition_is(outcome->disposition, MESSAGE_REJECTED) ||
+                  (entry != NULL && entry->state >= state_of(outcome) &&
+                   (outcome->recipient.size == 0 || entry->address.size > 0));
+    }
+    return include;
+}
+
 void roster_fold(struct message_record *record, struct slice other,
                  const union list_of_message_outcome *more, struct arena *arena)
 {
     const union list_of_message_outcome none = {0};
     size_t size;
+    /* Two revisions mostly have the same lines. These need no sorting, unless an outcome adds to them. */
+    const bool is_joined = other.size > 0 && other.size == record->roster.size &&
+                           roster_update(record->roster, other, arena, &record->roster);
+    other = is_joined ? (struct slice){0} : other;
     const size_t counts[] = {count_lines(record->roster, &size), count_lines(other, &size)};
     more = more != NULL ? more : &none;
     struct entries all = {
@@ -421,12 +506,13 @@ void roster_fold(struct message_record *record, struct slice other,
                              sizeof *all.items)};
     read_lines(record->roster, counts[0], arena, &all);
     read_lines(other, counts[1], arena, &all);
-    add_outcomes(&record->outcomes, &all);
-    add_outcomes(more, &all);
-    join_numbers(&all);
-    const size_t named = join_addresses(&all);
-    record->recipient_count = named > record->recipient_count ? named : record->recipient_count;
-    record->roster = write_lines(&all, arena);
+    if (!is_joined || more->count > 0 || !include_all(&all, record->outcomes)) {
+        add_outcomes(&record->outcomes, &all);
+        add_outcomes(more, &all);
+        join_numbers(&all);
+        record->recipient_count = number_max(join_addresses(&all), record->recipient_count);
+        record->roster = write_lines(&all, arena);
+    }
     roster_expand(record, arena);
     /* Its response is that of an outcome that is still listed. */
     (void)message_outcomes_cut(record);

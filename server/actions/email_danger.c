@@ -6,6 +6,7 @@
 #include "email_danger.h"
 
 #include "base/array.h"
+#include "base/clock.h"
 #include "base/number.h"
 #include "merge/file_withdrawal.h"
 #include "merge/message_inherit.h"
@@ -19,11 +20,14 @@
 #define STEPS_MAX 16U
 /* Files that are looked up only once. Copies mostly have the files of their original. */
 #define FILES_MAX 64U
+/* For the copies of one email. A stranger decides how many there are. */
+#define READING_MS 10000U
 
 struct reading {
     struct store *store;
     struct archive_reach *reach;
     const struct message_record *held;
+    uint64_t end_at_ms;
     struct arena arena;
     struct slice files[FILES_MAX];
     size_t file_count;
@@ -184,7 +188,6 @@ static struct status judge_siblings(struct reading *reading, const struct messag
         .keys = {{RECORD_KEY_MAILBOX, message_email_key(reading->held, &reading->arena)}},
         .key_count = 1};
     struct status status = OK;
-    size_t read_count = 0;
     for (bool has_more = query.keys[0].value.size > 0; has_more;) {
         struct codec_list found = {0};
         status = store_find(reading->store, &reading->arena, &query, SIBLINGS_PAGE_COUNT, &found,
@@ -193,8 +196,11 @@ static struct status judge_siblings(struct reading *reading, const struct messag
         for (size_t i = 0; !failed(status) && i < found.count; i++) {
             status = judge_sibling(reading, family, &views[i]);
         }
-        read_count += found.count;
-        has_more = !failed(status) && query.before_sequence != 0 && read_count < MESSAGE_FAMILY_MAX;
+        has_more = !failed(status) && query.before_sequence != 0;
+        if (has_more && clock_monotonic_ms() >= reading->end_at_ms) {
+            reading->danger.is_unchecked = true;
+            break;
+        }
     }
     return status;
 }
@@ -203,7 +209,10 @@ static struct status judge_siblings(struct reading *reading, const struct messag
 struct status email_danger_read(struct store *store, struct archive_reach *reach,
                                 const struct message_record *held, struct danger *out)
 {
-    struct reading reading = {.store = store, .reach = reach, .held = held};
+    struct reading reading = {.store = store,
+                              .reach = reach,
+                              .held = held,
+                              .end_at_ms = clock_monotonic_ms() + READING_MS};
     const struct message_story own = {.whole = *held,
                                       .newest = {.kind = RECORD_MESSAGE, .serial = held->serial}};
     const struct message_story *first = &own;
@@ -218,7 +227,8 @@ struct status email_danger_read(struct store *store, struct archive_reach *reach
         }
     }
     if (!failed(status)) {
-        status = message_copies_follow(store, reach, first, UINT64_MAX, &family);
+        status = message_copies_gather(store, reach, first, reading.end_at_ms, &family);
+        reading.danger.is_unchecked = family.is_cut;
     }
     for (size_t i = 1; !failed(status) && i < family.count; i++) {
         status = judge_message(&reading, &family.members[i]->whole);

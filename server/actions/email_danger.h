@@ -15,8 +15,8 @@
 #include "archive/archive_reach.h"
 #include "protocol/record_danger.h"
 
-/* On a worker thread. `*out` gets the worst verdict and the judgement, but no case and no alert. Of an email with more
- * than MESSAGE_FAMILY_MAX MIDs, the first ones are read, and `held`. */
+/* On a worker thread. `*out` gets the worst verdict and the judgement, but no case and no alert. It is unchecked if
+ * some MIDs of the email could not be read within ten seconds, or from the archive. */
 MUST_USE struct status email_danger_read(struct store *store, struct archive_reach *reach,
                                          const struct message_record *held, struct danger *out);
 

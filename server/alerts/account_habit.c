@@ -175,7 +175,8 @@ static struct status add_records(const struct tally *tally, struct codec_list pa
         const uint64_t identity =
             (uint64_t)crc32c(0, views[i].serial) << 32U | crc32c(0, views[i].id);
         struct sent sent = {views[i].observed_at_ms, identity, views[i].sequence, 1};
-        if (!views[i].fits || sent.sequence <= after || sent.sequence > tally->through) {
+        if (!views[i].fits || views[i].interim != 0 || sent.sequence <= after ||
+            sent.sequence > tally->through) {
             continue;
         }
         if (tally->counts_recipients) {

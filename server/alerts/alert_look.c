@@ -754,8 +754,9 @@ static struct status read_revisions(struct store *store, const struct story_quer
     struct status status = OK;
     if (change->view->body.size >= LARGE_BODY_SIZE) {
         rest.below = change->view->revision;
+        rest.skips_interim = true;
         status = store_story(store, change->scratch, &rest, PROBED_COUNT, &before);
-        rest.below = query->below;
+        rest = *query;
     }
     if (!failed(status) && before.count == PROBED_COUNT) {
         const uint64_t last = ((const struct record_view *)before.items)[PROBED_COUNT - 1].sequence;

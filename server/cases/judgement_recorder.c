@@ -21,7 +21,7 @@
 /* Nobody waits for the judgement of an alert, and a cut one would miss mail. */
 #define DRAFT_MS 60000U
 
-_Static_assert(STEP_PARTS_MAX <= MESSAGE_FAMILY_MAX, "a step is one submission");
+_Static_assert(STEP_PARTS_MAX <= STORE_RECORDS_MAX, "a step is one submission");
 
 /* ---- What lacks a judgement ---- */
 
@@ -116,12 +116,12 @@ static struct status take_message(void *context, const struct message_story *sto
 {
     struct step *step = context;
     struct message_family family;
-    struct found_judgement found[MESSAGE_FAMILY_MAX];
     if (story->whole.mid == 0) {
         return OK;
     }
     const struct status status =
-        message_copies_follow(step->finder.store, NULL, story, UINT64_MAX, &family);
+        message_copies_gather(step->finder.store, NULL, story, UINT64_MAX, &family);
+    struct found_judgement *found = arena_alloc(&family.arena, family.count, sizeof *found);
     const size_t part_count = step->recorder->parts.count;
     step->finder.is_full = part_count > 0 && part_count + family.count > STEP_PARTS_MAX;
     for (size_t i = 0; !failed(status) && !step->finder.is_full && i < family.count; i++) {
@@ -131,6 +131,8 @@ static struct status take_message(void *context, const struct message_story *sto
             found[i] = found[family.origins[i]];
         }
         add_part(step->recorder, message, found[i].judgement);
+        /* The next turn meets the message again, and has no parts for the copies that these are for. */
+        step->finder.is_full = step->recorder->parts.count == STORE_RECORDS_MAX;
     }
     arena_release(&family.arena);
     return failed(status) ? status : step->judgements.status;
@@ -150,13 +152,14 @@ static struct status walk_on(struct judgement_recorder *recorder, struct store *
                         .finder = {.store = store,
                                    .plan = &plan,
                                    .position = walk->position,
+                                   .last_visited = walk->position,
                                    .end_at_ms = clock_monotonic_ms() + STEP_MS,
                                    .context = &step,
                                    .visit = take_message}};
     struct status status = OK;
     bool is_complete = true;
     recorder->parts.items =
-        arena_alloc(&recorder->arena, MESSAGE_FAMILY_MAX, sizeof(struct message_record));
+        arena_alloc(&recorder->arena, STORE_RECORDS_MAX, sizeof(struct message_record));
     if (!failed(search_plan_of(&asked, &recorder->arena, &plan))) {
         status = message_finder_run(&step.finder, &is_complete);
     }

@@ -101,9 +101,18 @@ static struct status read_revisions(struct revision_reader *reader, struct slice
     revision_walk_init(&walk, reader, &part, MESSAGE_PARTS_MAX);
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
+        const uint64_t start_ms = part.start_ms;
+        const uint64_t below = walk.query.below;
         part.serial = serial;
         buffer_append(memory, &part, sizeof part);
+        /* A revision includes the interim records below it, but not those of an earlier use of the MID. */
+        walk.query.skips_interim = part.roster.size > 0;
         status = revision_walk_next(&walk, &part);
+        if (!failed(status) && walk.query.skips_interim && part.start_ms != start_ms) {
+            walk.query.skips_interim = false;
+            walk.query.below = below;
+            status = revision_walk_next(&walk, &part);
+        }
     }
     *out = (struct revisions){(void *)memory->data, memory->size / sizeof part};
     return status.code == STATUS_NOT_FOUND ? OK : status;

@@ -62,6 +62,23 @@ static struct status decode_all(const struct codec_list *revisions, struct arena
     return OK;
 }
 
+/* Give each interim record its whole roster (interim_record.h). The archive keeps no keys, so the bodies tell which
+ * those are. For any other record of the message this only does early what merging would. */
+static void complete_rosters(struct message_record *records, size_t count, struct arena *arena)
+{
+    const struct message_record *whole = NULL;
+    for (struct message_record *record = records; record < records + count; record++) {
+        if (record->roster.size == 0) {
+            continue;
+        }
+        if (whole != NULL && whole->start_ms == record->start_ms &&
+            record->roster.size <= whole->roster.size / 2) {
+            (void)roster_update(whole->roster, record->roster, arena, &record->roster);
+        }
+        whole = record;
+    }
+}
+
 /* Those that the records begin with. */
 static size_t count_supplements(const struct message_record *records, size_t count)
 {
@@ -212,6 +229,7 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
     struct message_record *records = arena_alloc(arena, revisions->count, sizeof *records);
     struct status status = decode_all(revisions, arena, records);
     if (!failed(status)) {
+        complete_rosters(records, revisions->count, arena);
         add_revisions((struct revisions){views, records, revisions->count}, arena, out);
     }
     struct message_story *stories = out->items;
@@ -277,6 +295,7 @@ static uint64_t start_if_whole(const struct record_view *view)
     struct message_record record;
     const bool is_whole =
         view->body.size >= LARGE_SIZE_MIN && !view->fits && !view->is_out_of_order &&
+        view->interim == 0 &&
         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record)) &&
         record.roster.size > 0 && record.started && !record.supplement;
     arena_release(&arena);
@@ -287,6 +306,9 @@ struct status message_revisions_skip(struct store *store, struct arena *arena, s
                                      struct codec_list *revisions)
 {
     const struct record_view *views = revisions->items;
+    while (at > 0 && views[at].interim != 0) {
+        at--;
+    }
     if (at < 2 || views[at].body.size < LARGE_SIZE_MIN) {
         return OK;
     }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "message_inherit.h"
@@ -67,7 +68,8 @@ static struct status collect(struct successor_search *search, struct record_quer
                              const struct message_record *message, struct arena *arena,
                              struct buffer *found)
 {
-    for (size_t page_count = 0; page_count < PAGES_MAX; page_count++) {
+    for (size_t page_count = 0; page_count < PAGES_MAX || clock_monotonic_ms() < search->end_at_ms;
+         page_count++) {
         struct arena scratch = {0};
         struct codec_list page = {0};
         const struct status status =

@@ -12,6 +12,8 @@
 
 struct successor_search {
     struct store *store;
+    /* Until this monotonic time, any number of records is looked at. After it, 4,096 are. */
+    uint64_t end_at_ms;
     /* Set if there were too many records to look at. */
     bool is_cut;
 };

@@ -28,6 +28,8 @@ struct part_place {
     const struct record_batch *batch;
     /* The revision under which the part is stored, or will be. */
     uint64_t revision;
+    /* What a part that follows it can build on. */
+    struct interim_basis basis;
 };
 
 /* A record that is not applied yet. */
@@ -172,6 +174,29 @@ static bool is_of_message(const struct revision_reader *reader, const struct mes
     return false;
 }
 
+/* The basis is that of the highest part, unless a lower one has come after it. A part that is not applied yet has come
+ * after all that are stored. */
+static void note_basis(struct record_lookup *lookup, const struct message_record *part,
+                       struct part_place place, struct lookup_result *found)
+{
+    struct interim_basis *basis = &found->basis;
+    if (found->has_parts) {
+        if (place.batch != NULL || !basis->is_unapplied) {
+            basis->roster = (struct slice){0};
+        }
+        return;
+    }
+    struct message_record *kept = new_record(lookup);
+    *kept = *part;
+    *basis = place.basis;
+    basis->previous = kept;
+    basis->is_unapplied = place.batch != NULL;
+    /* A batch in flight may be freed before this one. */
+    if (basis->is_unapplied && place.batch != lookup->batch && basis->roster.size > 0) {
+        basis->roster = arena_copy(lookup->reader.arena, basis->roster);
+    }
+}
+
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
 static void merge_part(struct record_lookup *lookup, size_t index,
                        const struct message_record *part, uint64_t top_revision,
@@ -184,6 +209,7 @@ static void merge_part(struct record_lookup *lookup, size_t index,
         return;
     }
     add_source(lookup, &lookup->batch->records[index], place);
+    note_basis(lookup, part, place, found);
     found->has_parts = true;
     found->is_mixed |= message_hides_beginning(part, &lookup->batch->records[index]);
     struct message_record *both = new_record(lookup);
@@ -222,11 +248,12 @@ static void enter_records(struct record_lookup *lookup, const struct record_batc
             continue;
         }
         struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
-        entries[i - first] = (struct lookup_entry){.record = &batch->records[i],
-                                                   .place = {batch, found->put_revision},
-                                                   .merged = found->merged,
-                                                   .top_revision = found->top_revision,
-                                                   .older = *bucket};
+        entries[i - first] =
+            (struct lookup_entry){.record = &batch->records[i],
+                                  .place = {batch, found->put_revision, found->basis},
+                                  .merged = found->merged,
+                                  .top_revision = found->top_revision,
+                                  .older = *bucket};
         *bucket = &entries[i - first];
     }
 }
@@ -378,7 +405,12 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
     while (!failed(status)) {
         merge_unapplied(lookup, index, unapplied, part.revision);
         const struct message_record *before = found->merged;
-        merge_part(lookup, index, &part, part.revision, place_of_walk(&walk));
+        struct part_place place = place_of_walk(&walk);
+        if (!walk.fits && !walk.is_out_of_order) {
+            place.basis =
+                (struct interim_basis){.roster = walk.base_roster, .weight = walk.interim};
+        }
+        merge_part(lookup, index, &part, part.revision, place);
         bool was_late = walk.sequence > lowest_sequence;
         if (!was_late && !walk.is_out_of_order) {
             lowest_sequence = walk.sequence;

@@ -7,6 +7,7 @@
 #ifndef SERVER_RECORD_LOOKUP_H
 #define SERVER_RECORD_LOOKUP_H
 
+#include "interim_record.h"
 #include "revision_walk.h"
 
 /* What record_lookup() found for one record; zero but for `put_revision` if the record was not looked up. */
@@ -31,6 +32,8 @@ struct lookup_result {
     bool has_inherited;
     /* Another part of the same message was found. */
     bool has_parts;
+    /* What its put can build on. Once that is made: what the next part can build on. */
+    struct interim_basis basis;
     /* The revision of its put. A late part may go under that of a stored one. */
     uint64_t put_revision;
     /* It has no put, and all other fields are zero: its message is gone. */

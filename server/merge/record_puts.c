@@ -52,16 +52,16 @@ static bool is_spelled(enum record_key_kind kind)
     return key_row_get(kind)->is_broad || kind == RECORD_KEY_NETWORK;
 }
 
-/* The record's keys, mostly as references into the body, which the put must have already. */
-static struct status pack_keys(struct maker *maker, const struct message_record *record,
-                               bool is_late, struct record_put *put)
+/* Most keys become references into the body, which the put must have already. `interim` is as in struct
+ * record_view. */
+static struct status pack_keys(struct maker *maker, struct record_key_list keys, bool is_late,
+                               uint8_t interim, struct record_put *put)
 {
     const struct record_put bodiless = {.serial = put->serial, .id = put->id};
     struct buffer *packed = &maker->packed;
-    struct record_key_list keys;
-    record_keys_at_level(record, maker->options->level, &maker->keys, &keys);
     buffer_reserve(packed, USUAL_SIZE);
-    bool done = true;
+    const struct index_key marker = {STORE_KEY_KIND_INTERIM, {&interim, 1}};
+    bool done = interim == 0 || record_put_pack_key(&bodiless, &marker, packed);
     /* Only a roster of international names can grow so much, and its keys come last. */
     const size_t size_max = STORE_KEYS_SIZE_MAX - (size_t)2 * STORE_KEY_SIZE_MAX;
     for (size_t i = 0; done && i < keys.count && packed->size < size_max; i++) {
@@ -98,8 +98,15 @@ static struct status write_body(const struct record_puts_options *options,
     return status;
 }
 
+/* Whether the record has a new revision, which is the highest of its message. */
+static bool is_highest(const struct message_record *record, const struct lookup_result *found)
+{
+    return !record->supplement && !found->is_duplicate && found->top_revision == record->revision &&
+           (!found->has_parts || found->basis.previous->revision < record->revision);
+}
+
 static struct status make_put(struct maker *maker, const struct message_record *record,
-                              const struct lookup_result *found, struct record_put *out)
+                              struct lookup_result *found, struct record_put *out)
 {
     const struct record_puts_options *options = maker->options;
     char id[RECORD_ID_SIZE];
@@ -114,12 +121,18 @@ static struct status make_put(struct maker *maker, const struct message_record *
         .observed_at_ms =
             options->level >= RECORD_EMAIL_LEVEL ? message_arrival_ms(merged) : merged->start_ms,
     };
-    const struct message_record *body = record_stored_body(record, merged);
+    struct interim_record interim = {0};
+    const bool is_top = is_highest(record, found);
+    bool is_interim = is_top && interim_record_make(&found->basis, merged, options->level,
+                                                    &maker->keys, &interim);
+    const struct message_record *body =
+        is_interim ? &interim.body : record_stored_body(record, merged);
     struct status status = write_body(options, *body);
     if (status.code == STATUS_INVALID && body != record) {
         /* Too large. Stored like a late part, it does not hide the others from the next look-up. */
         options->bodies->size = start;
         is_late = true;
+        is_interim = false;
         status = write_body(options, *record);
     }
     if (status.code == STATUS_INVALID) {
@@ -135,7 +148,13 @@ static struct status make_put(struct maker *maker, const struct message_record *
     /* The buffer may still move; place_bodies() sets `data` again at the end. */
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
-    return pack_keys(maker, merged, is_late, out);
+    found->basis = is_interim ? interim_basis_extend(found->basis, out->body.size)
+                              : interim_basis_of(is_top && !is_late ? merged : NULL);
+    struct record_key_list keys = interim.keys;
+    if (!is_interim) {
+        record_keys_at_level(merged, options->level, &maker->keys, &keys);
+    }
+    return pack_keys(maker, keys, is_late, found->basis.weight, out);
 }
 
 static void drop_draft(struct record_put *drafts, size_t index)
@@ -178,6 +197,7 @@ static struct status take_or_make_put(struct maker *maker, size_t index,
     }
     if (has_draft(options, index) && found->merged == record) {
         *out = options->drafts[index];
+        found->basis = interim_basis_of(is_highest(record, found) ? record : NULL);
         return OK;
     }
     drop_draft(options->drafts, index);
@@ -374,10 +394,11 @@ union list_of_record_source record_puts_sources(const struct record_batch *batch
 
 /* ---- Drafts ---- */
 
-/* A part that continues or supplements a message is nearly always merged. */
+/* A part that continues or supplements a message is nearly always merged. So is a large mailing that goes on. */
 static bool is_worth_drafting(const struct message_record *record)
 {
     return !record->supplement &&
+           (record->roster.size == 0 || record->last_ms < record->start_ms + MINUTE_MS) &&
            (record->complete || record->started || !record_needs_lookup(record));
 }
 

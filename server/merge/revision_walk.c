@@ -7,6 +7,7 @@
 
 #include "message_merge.h"
 #include "protocol/record_email.h"
+#include "protocol/roster.h"
 
 bool revision_reader_continues(const struct revision_reader *reader,
                                const struct message_record *earlier,
@@ -29,6 +30,46 @@ void revision_walk_init(struct revision_walk *walk, struct revision_reader *read
                                        .time_ms = record->start_ms};
 }
 
+/* Only late parts can have come between an interim record and its base. */
+static struct status read_base(struct revision_walk *walk)
+{
+    struct revision_reader *reader = walk->reader;
+    const struct record_query late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
+    struct story_query query = walk->query;
+    struct record_view view = {.revision = query.below, .fits = true};
+    struct message_record base = {0};
+    struct status status = OK;
+    query.after_sequence = 0;
+    query.fits = &late;
+    query.skips_interim = true;
+    while (!failed(status) && view.fits && view.revision > 0) {
+        query.below = view.revision;
+        status = store_earlier(reader->store, reader->arena, &query, &view);
+        reader->read_size += failed(status) ? 0 : view.body.size;
+    }
+    if (!failed(status)) {
+        status = codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, &base);
+    }
+    walk->base_revision = view.revision;
+    walk->base_roster = base.roster;
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+static struct status complete_roster(struct revision_walk *walk, struct message_record *record)
+{
+    if (walk->interim == 0) {
+        walk->base_revision = walk->query.below;
+        walk->base_roster = record->roster;
+        return OK;
+    }
+    const bool has_base = walk->base_revision != 0 && walk->base_revision < walk->query.below;
+    const struct status status = has_base ? OK : read_base(walk);
+    if (!roster_update(walk->base_roster, record->roster, walk->reader->arena, &record->roster)) {
+        walk->base_roster = (struct slice){0};
+    }
+    return status;
+}
+
 struct status revision_walk_next(struct revision_walk *walk, struct message_record *out)
 {
     struct revision_reader *reader = walk->reader;
@@ -45,6 +86,8 @@ struct status revision_walk_next(struct revision_walk *walk, struct message_reco
     walk->sequence = view.sequence;
     walk->fits = view.fits;
     walk->is_out_of_order = view.is_out_of_order;
+    walk->interim = view.interim;
     reader->read_size += view.body.size;
-    return codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, out);
+    status = codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, out);
+    return failed(status) ? status : complete_roster(walk, out);
 }

@@ -26,7 +26,7 @@ struct revision_reader {
 /* Not to be copied. */
 struct revision_walk {
     struct revision_reader *reader;
-    /* The caller may lower `below` to skip revisions, and set `after_sequence` and `fits`. */
+    /* The caller may lower `below` to skip revisions, and set `after_sequence`, `fits` and `skips_interim`. */
     struct story_query query;
     char id[RECORD_ID_SIZE];
     size_t steps_left;
@@ -34,6 +34,10 @@ struct revision_walk {
     uint64_t sequence;
     bool fits;
     bool is_out_of_order;
+    uint8_t interim;
+    /* The revision that has the whole roster: the same, unless that is an interim record (interim_record.h). */
+    uint64_t base_revision;
+    struct slice base_roster;
 };
 
 static inline bool revision_reader_is_spent(const struct revision_reader *reader)
@@ -50,7 +54,7 @@ bool revision_reader_continues(const struct revision_reader *reader,
 void revision_walk_init(struct revision_walk *walk, struct revision_reader *reader,
                         const struct message_record *record, size_t steps_max);
 
-/* The next lower revision. STATUS_NOT_FOUND when there is none, or a limit is reached. */
+/* The next lower revision, with its whole roster. STATUS_NOT_FOUND when there is none, or a limit is reached. */
 MUST_USE struct status revision_walk_next(struct revision_walk *walk, struct message_record *out);
 
 #endif

@@ -5,6 +5,9 @@
  */
 #include "message_copies.h"
 
+#include <string.h>
+
+#include "archive/archive_query.h"
 #include "base/clock.h"
 #include "merge/message_inherit.h"
 #include "merge/message_successors.h"
@@ -14,6 +17,8 @@
 
 /* Records of all appliances that have one MID. */
 #define NAMESAKES_MAX 64
+
+#define ARCHIVE_PAGE_COUNT 250U
 
 static bool is_archived(struct archive_reach *reach, const struct message_story *story)
 {
@@ -97,59 +102,158 @@ struct status message_copies_deliveries(struct store *store, const struct messag
     return status;
 }
 
+/* The search for the members of one family. */
+struct gathering {
+    struct store *store;
+    struct archive_reach *reach;
+    uint64_t end_at_ms;
+    size_t count_max;
+    struct message_family *family;
+    size_t capacity;
+};
+
+static void *enlarge(const struct gathering *gathering, const void *items, size_t size)
+{
+    struct message_family *family = gathering->family;
+    void *larger = arena_alloc(&family->arena, gathering->capacity, size);
+    return family->count == 0 ? larger : memcpy(larger, items, family->count * size);
+}
+
 /* Takes NULL. */
-static void add_member(struct message_family *family, size_t origin,
+static void add_member(struct gathering *gathering, size_t origin,
                        const struct message_story *story)
 {
+    struct message_family *family = gathering->family;
     bool is_new = story != NULL;
     for (size_t i = 0; is_new && i < family->count; i++) {
         is_new = family->members[i]->whole.mid != story->whole.mid ||
                  !slice_equal(family->members[i]->whole.serial, story->whole.serial);
     }
-    if (is_new && family->count == MESSAGE_FAMILY_MAX) {
-        family->lacks_copies[origin] = true;
-    } else if (is_new) {
-        family->origins[family->count] = origin;
-        family->members[family->count++] = story;
+    if (!is_new || family->count == gathering->count_max) {
+        family->lacks_copies[origin] |= is_new;
+        return;
     }
+    if (family->count == gathering->capacity) {
+        gathering->capacity = 4 * (family->count + 1);
+        family->members = enlarge(gathering, family->members, sizeof(const struct message_story *));
+        family->origins = enlarge(gathering, family->origins, sizeof *family->origins);
+        family->lacks_copies = enlarge(gathering, family->lacks_copies, sizeof(bool));
+    }
+    family->origins[family->count] = origin;
+    family->members[family->count++] = story;
 }
 
-static bool is_in_time(struct message_family *family, size_t index, uint64_t end_at_ms)
+static bool is_in_time(const struct gathering *gathering, size_t index)
 {
-    const bool is = family->count <= MESSAGE_RELATIONS_MAX || clock_monotonic_ms() < end_at_ms;
+    struct message_family *family = gathering->family;
+    const bool is =
+        family->count <= MESSAGE_RELATIONS_MAX || clock_monotonic_ms() < gathering->end_at_ms;
     family->lacks_copies[index] |= !is;
     return is;
 }
 
-static struct status add_successors(struct store *store, struct archive_reach *reach,
-                                    uint64_t end_at_ms, struct message_family *family, size_t index)
+static struct status add_documents(struct gathering *gathering, size_t index,
+                                   struct codec_list page)
 {
+    struct arena *arena = &gathering->family->arena;
+    const struct message_record *original = &gathering->family->members[index]->whole;
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        struct message_story *copy = arena_alloc(arena, 1, sizeof *copy);
+        status = archive_hit_story((const struct archive_hit *)page.items + i, arena, copy);
+        if (!failed(status) && slice_equal(copy->whole.serial, original->serial) &&
+            message_is_made_from(&copy->whole, original)) {
+            add_member(gathering, index, copy);
+        }
+    }
+    return status;
+}
+
+/* The copies that a full list lacks, and that only the archive has. It is not asked for further hand-overs. */
+static struct status add_archived(struct gathering *gathering, size_t index)
+{
+    struct message_family *family = gathering->family;
+    const struct message_record *original = &family->members[index]->whole;
+    struct archive_link *link = archive_reach_link(gathering->reach);
+    char id[RECORD_ID_SIZE];
+    const struct slice mid = slice_of(message_record_id(original, id));
+    struct record_position after = {0};
+    bool has_more = true;
+    while (link != NULL && has_more && !family->lacks_copies[index] &&
+           is_in_time(gathering, index)) {
+        struct codec_list page = {0};
+        json_t *query =
+            archive_query_all(json_pack("[o,o]", archive_query_key(RECORD_KEY_ORIGIN, mid),
+                                        archive_query_period(message_arrival_ms(original), 0)));
+        struct status status =
+            archive_query_find(link, query, after, ARCHIVE_PAGE_COUNT, &family->arena, &page);
+        status = failed(status) ? status : add_documents(gathering, index, page);
+        if (!archive_reach_note(gathering->reach, status)) {
+            break;
+        }
+        has_more = page.count == ARCHIVE_PAGE_COUNT;
+        if (has_more) {
+            after = ((const struct archive_hit *)page.items)[page.count - 1].position;
+        }
+    }
+    family->lacks_copies[index] |=
+        has_more || message_count_relations(original, MESSAGE_HANDED_TO) > 0;
+    return archive_reach_check(gathering->reach);
+}
+
+static struct status add_successors(struct gathering *gathering, size_t index)
+{
+    struct message_family *family = gathering->family;
     const struct message_story *story = family->members[index];
-    struct successor_search search = {.store = store};
+    struct successor_search search = {gathering->store,
+                                      gathering->count_max == SIZE_MAX ? gathering->end_at_ms : 0,
+                                      .is_cut = false};
     union list_of_message_relation relations;
     const union delivery_list deliveries = record_deliveries(&story->whole, 0, &family->arena);
     struct takeover next = {0};
     struct status status =
         message_successors_find(&search, &story->whole, &family->arena, &relations);
-    /* The archive is asked only for the copies that a record lists. */
-    family->lacks_copies[index] |=
-        search.is_cut || relations.count > MESSAGE_FAMILY_MAX ||
-        (relations.count >= MESSAGE_RELATIONS_MAX && is_archived(reach, story));
-    for (size_t i = 0; i < relations.count && i < MESSAGE_FAMILY_MAX && !failed(status) &&
-                       is_in_time(family, index, end_at_ms);
+    family->lacks_copies[index] |= search.is_cut || relations.count > gathering->count_max;
+    for (size_t i = 0; i < relations.count && i < gathering->count_max && !failed(status) &&
+                       is_in_time(gathering, index);
          i++) {
         const struct message_story *copy = NULL;
         if (message_relation_leads_on(&relations.items[i])) {
-            status = find_copy(store, reach, story, &relations.items[i], &family->arena, &copy);
+            status = find_copy(gathering->store, gathering->reach, story, &relations.items[i],
+                               &family->arena, &copy);
         }
-        add_member(family, index, copy);
+        add_member(gathering, index, copy);
     }
-    for (size_t i = 0;
-         i < deliveries.count && !failed(status) && is_in_time(family, index, end_at_ms); i++) {
-        status = find_takeover(store, &deliveries.items[i], &family->arena, &next);
-        add_member(family, index, next.story);
+    if (!failed(status) && relations.count >= MESSAGE_RELATIONS_MAX &&
+        is_archived(gathering->reach, story)) {
+        status = add_archived(gathering, index);
+    }
+    for (size_t i = 0; i < deliveries.count && !failed(status) && is_in_time(gathering, index);
+         i++) {
+        status = find_takeover(gathering->store, &deliveries.items[i], &family->arena, &next);
+        add_member(gathering, index, next.story);
     }
     return status;
+}
+
+static struct status gather(struct gathering gathering, const struct message_story *story)
+{
+    struct message_family *family = gathering.family;
+    struct status status = OK;
+    *family = (struct message_family){0};
+    add_member(&gathering, 0, story);
+    for (size_t i = 0; !failed(status) && i < family->count; i++) {
+        status = is_in_time(&gathering, i) ? add_successors(&gathering, i) : OK;
+        family->is_cut |= family->lacks_copies[i];
+    }
+    return status;
+}
+
+struct status message_copies_gather(struct store *store, struct archive_reach *reach,
+                                    const struct message_story *story, uint64_t end_at_ms,
+                                    struct message_family *out)
+{
+    return gather((struct gathering){store, reach, end_at_ms, SIZE_MAX, out, 0}, story);
 }
 
 struct status message_copies_follow(struct store *store, struct archive_reach *reach,
@@ -157,14 +261,12 @@ struct status message_copies_follow(struct store *store, struct archive_reach *r
                                     struct message_family *out)
 {
     const struct message_record *records[MESSAGE_FAMILY_MAX];
-    *out = (struct message_family){.members = {story}, .count = 1};
+    const struct status status =
+        gather((struct gathering){store, reach, end_at_ms, MESSAGE_FAMILY_MAX, out, 0}, story);
+    if (failed(status)) {
+        return status;
+    }
     for (size_t i = 0; i < out->count; i++) {
-        const struct status status =
-            is_in_time(out, i, end_at_ms) ? add_successors(store, reach, end_at_ms, out, i) : OK;
-        if (failed(status)) {
-            return status;
-        }
-        out->is_cut |= out->lacks_copies[i];
         records[i] = &out->members[i]->whole;
     }
     /* They come in the order of their records. */

@@ -11,18 +11,18 @@
 #include "protocol/delivery.h"
 #include "search_plan.h"
 
-/* One submission can give a part to each. */
+/* Members that an answer shows. */
 #define MESSAGE_FAMILY_MAX STORE_RECORDS_MAX
 
 /* A message, and then the MIDs that it went on as. Zero-initialised is empty. */
 struct message_family {
-    const struct message_story *members[MESSAGE_FAMILY_MAX];
+    const struct message_story **members;
     /* For each member but the first, the index of the one that it came from. */
-    size_t origins[MESSAGE_FAMILY_MAX];
+    size_t *origins;
     size_t count;
     /* It has further members, and for each member whether they may come from that. */
     bool is_cut;
-    bool lacks_copies[MESSAGE_FAMILY_MAX];
+    bool *lacks_copies;
     /* Those of mail_deliveries(), and for each member those that end there. */
     union delivery_list all;
     union delivery_list deliveries[MESSAGE_FAMILY_MAX];
@@ -32,6 +32,11 @@ struct message_family {
 
 /* `reach` may be NULL. After the monotonic `end_at_ms`, a family is cut at MESSAGE_RELATIONS_MAX members. */
 MUST_USE struct status message_copies_follow(struct store *store, struct archive_reach *reach,
+                                             const struct message_story *story, uint64_t end_at_ms,
+                                             struct message_family *out);
+
+/* For work that must not miss a copy: the same with any number of members, but without deliveries. */
+MUST_USE struct status message_copies_gather(struct store *store, struct archive_reach *reach,
                                              const struct message_story *story, uint64_t end_at_ms,
                                              struct message_family *out);
 

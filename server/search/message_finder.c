@@ -246,15 +246,23 @@ static struct status compare(const struct message_finder *finder, const struct r
     return status;
 }
 
-/* The record that was stored last has the keys of the whole message, and so is a hit whenever the message matches. */
-static bool is_stored_last(const struct record_view *record, struct codec_list revisions)
+/* Whether no hit of the message was stored later. A later record has the keys of the whole message, and so is a hit
+ * whenever the message matches, unless it is an interim record. */
+static struct status find_last(const struct message_finder *finder,
+                               const struct record_view *record, struct codec_list revisions,
+                               bool *is_last)
 {
     const struct record_view *views = revisions.items;
-    bool is_last = !record->is_out_of_order;
-    for (size_t i = 0; is_last && i < revisions.count; i++) {
-        is_last = views[i].sequence <= record->sequence || views[i].is_out_of_order;
+    struct status status = OK;
+    *is_last = !record->is_out_of_order;
+    for (size_t i = revisions.count; *is_last && !failed(status) && i-- > 0;) {
+        bool is_hit = views[i].sequence > record->sequence && !views[i].is_out_of_order;
+        if (is_hit && views[i].interim != 0) {
+            status = search_hits_has(finder->store, finder->plan, views[i].sequence, &is_hit);
+        }
+        *is_last = !is_hit;
     }
-    return is_last;
+    return status;
 }
 
 /* Visit the message of one of the step's hits if this is its place. */
@@ -277,7 +285,11 @@ static struct status consider(struct message_finder *finder, const struct codec_
     }
     finder->revision_count += story->revision_count;
     if (finder->each_revision) {
-        if (finder->last_revision && !is_stored_last(hit->record, revisions)) {
+        bool is_last = true;
+        if (finder->last_revision) {
+            status = find_last(finder, hit->record, revisions, &is_last);
+        }
+        if (!is_last) {
             return status;
         }
         story->place = hit->at.sequence;

@@ -245,6 +245,10 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
         .serial = record->view.serial, .id = record->view.id, .body = record->view.body};
     struct record_key_list keys;
     struct key_set set = {0};
+    /* The revision below an interim record gets the keys of the whole message. */
+    if (record->view.interim != 0) {
+        return OK;
+    }
     struct status status = read_keys(reader, record, &keys, &set);
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)record->view.sequence);

@@ -145,6 +145,16 @@ bool record_row_has(const struct record_row *row, const struct index_key *key)
     return false;
 }
 
+uint8_t record_row_interim(const struct record_row *row)
+{
+    struct packed_keys keys = row->keys;
+    struct index_key key;
+    return packed_keys_next(&keys, &key) && key.kind == STORE_KEY_KIND_INTERIM &&
+                   key.value.size == 1
+               ? *(const uint8_t *)key.value.data
+               : 0;
+}
+
 bool record_row_has_older(const struct record_row *row, const struct record_query *query,
                           size_t key)
 {

@@ -85,6 +85,9 @@ struct record_put record_row_as_put(const struct record_row *row, struct slice p
 /* Does the record have this key? */
 bool record_row_has(const struct record_row *row, const struct index_key *key);
 
+/* As record_view.interim. */
+uint8_t record_row_interim(const struct record_row *row);
+
 /* Does the record fit this key of the query by record_query.older? */
 bool record_row_has_older(const struct record_row *row, const struct record_query *query,
                           size_t key);

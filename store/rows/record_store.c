@@ -609,11 +609,23 @@ size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t 
     return count;
 }
 
+size_t record_count_to_interim(struct txn *txn, const uint64_t *sequences, size_t count)
+{
+    struct record_row row;
+    uint64_t block;
+    while (count > 0 && read_row(txn, sequences[count - 1], true, &block, &row) &&
+           record_row_interim(&row) != 0) {
+        count--;
+    }
+    return count;
+}
+
 uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count)
 {
     if (count <= 1) {
         return count == 0 ? 0 : sequences[0];
     }
+    count = 1 + record_count_to_interim(txn, &sequences[1], count - 1);
     const uint64_t highest = sequences[count - 1];
     uint64_t current = 0;
     for (size_t i = count; i-- > 0;) {

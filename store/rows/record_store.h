@@ -84,6 +84,9 @@ size_t record_story(struct txn *txn, const struct story_query *query, size_t cou
 size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
                         uint64_t out[RECORD_REVISIONS_MAX]);
 
+/* How many of these sequences are left without the interim records at their end. */
+size_t record_count_to_interim(struct txn *txn, const uint64_t *sequences, size_t count);
+
 /* The sequence of the current record (see STORE_KEY_LATE) of this row's message, among those below
  * a sequence; 0 if there is none. */
 uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below);

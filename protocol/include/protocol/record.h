@@ -350,6 +350,12 @@ void record_keys(const struct message_record *record, struct arena *arena,
 void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
                           struct record_key_list *out);
 
+/* The same without the keys of a large mailing's addresses, which are most of the work. `addresses` gets those as they
+ * are, one on each line; with NULL they become keys as usual. */
+void record_keys_beside_roster(const struct message_record *record, uint64_t level,
+                               struct arena *arena, struct record_key_list *out,
+                               struct buffer *addresses);
+
 /* Whether the text is a question although it has no key, as `delay:<5m` is. Any message may answer it. */
 bool record_question_is_keyless(enum record_key_kind kind, struct slice text);
 

@@ -24,6 +24,14 @@ bool roster_is_valid(struct slice text);
 /* Whether two rosters have the same lines, except that some recipients have got further in `later`. */
 bool roster_follows(struct slice later, struct slice earlier);
 
+/* The lines in which `later` has got further than `earlier`, as a roster. It begins with the first line in any case,
+ * so it is empty only if `later` does not follow `earlier`. */
+struct slice roster_changes(struct slice later, struct slice earlier, struct arena *arena);
+
+/* If `whole` has each recipient of `changes`, `*out` gets `whole` with the furthest state of each. */
+bool roster_update(struct slice whole, struct slice changes, struct arena *arena,
+                   struct slice *out);
+
 /* Give the record an outcome for each recipient, settled. It does nothing without a roster, and
  * nothing more a second time. New lists lie in `arena`. */
 void roster_expand(struct message_record *record, struct arena *arena);

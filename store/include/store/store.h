@@ -330,6 +330,8 @@ struct record_view {
     bool fits; /* store_story(): it fits. store_find(): it has every key, even the loose ones. */
     /* A retry has moved it behind the record that replaced it. */
     bool is_out_of_order;
+    /* The byte of its STORE_KEY_KIND_INTERIM; 0 if it is no interim record. */
+    uint8_t interim;
 };
 
 /* Pending records above `sequence`, oldest first, until `count_max` records or `size_max` bytes of
@@ -406,6 +408,12 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
  * it is the last of those. The key says that the record has the keys of all that arrived before it.
  * Retrying a dead letter does not change which record is current. */
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
+
+/* A record whose first key has this kind, and as its value one byte that is not 0, is an *interim record*. It is never
+ * current, because it lacks keys that an earlier revision has. At most STORE_INTERIM_MAX of them follow each other. */
+#define STORE_KEY_KIND_INTERIM STORE_KEY_KIND_MAX
+#define STORE_INTERIM_MAX 32U
+#define STORE_INTERIM_LEVEL 9
 
 /* A scanner's record that was stored before its message may have a time so far from the message's. */
 #define STORE_SCAN_REACH_MS DAY_MS
@@ -485,6 +493,8 @@ struct story_query {
     /* Optional: the observed_at_ms of one of its records. It spares a look at the search index if the
      * id is a hash. */
     uint64_t time_ms;
+    /* With `below`: interim records are left out from the end, so the last revision is another. */
+    bool skips_interim;
 };
 
 /* The revisions in their order, at most `count_max`: a list of struct record_view. */

@@ -6,13 +6,17 @@
  */
 #include "ingest.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "consensus/consensus.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "protocol/roster.h"
 #include "second_copy.h"
 #include "store/command.h"
+#include "store/selection.h"
 #include "store_fixture.h"
 
 #define LETTERS_MAX 64
@@ -955,6 +959,223 @@ static void test_invalid_record_has_no_draft(void **state)
     close_store();
 }
 
+/* ---- A large mailing ---- */
+
+enum { PEOPLE = 1500, SLOW = 12, CHANGES = 130, MAILING_SEEDS = 4 };
+#define MAILING_MS UINT64_C(1700000000000)
+
+/* What has become of each recipient, and the records in which a feed has told that. */
+struct mailing {
+    struct message_outcome now[PEOPLE];
+    struct message_record told[CHANGES];
+    size_t count;
+    bool is_spam;
+    uint64_t seed;
+};
+
+static size_t pick(struct mailing *mailing, size_t count)
+{
+    mailing->seed = mailing->seed * UINT64_C(6364136223846793005) + 1;
+    return (size_t)(mailing->seed >> 33U) % count;
+}
+
+/* Like a feed, this lists the recipients who have an answer. */
+static void tell(struct mailing *mailing)
+{
+    struct message_record record = part(MAILING_MS + mailing->count * MINUTE_MS, NULL, 0);
+    record.start_ms = MAILING_MS;
+    record.started = true;
+    record.sender = slice_of("ann@example.com");
+    record.outcomes.items = arena_alloc(&arena, PEOPLE, sizeof *mailing->now);
+    for (size_t i = 0; i < PEOPLE; i++) {
+        if (mailing->now[i].response.size > 0) {
+            record.outcomes.items[record.outcomes.count++] = mailing->now[i];
+        }
+    }
+    roster_fold(&record, (struct slice){0},
+                &(union list_of_message_outcome){{mailing->now, PEOPLE}}, &arena);
+    mailing->told[mailing->count++] = record;
+}
+
+/* Spam is held for all. Other mail reaches all at once, but for the first few. */
+static void begin_mailing(struct mailing *mailing, uint64_t seed)
+{
+    *mailing = (struct mailing){.is_spam = seed % 2 == 0, .seed = seed};
+    for (size_t i = 0; i < PEOPLE; i++) {
+        char address[32];
+        (void)snprintf(address, sizeof address, "person%zu@corp.test", i);
+        const char *state = i < SLOW ? "pending" : "delivered";
+        mailing->now[i] = (struct message_outcome){
+            .rid = i,
+            .recipient = arena_copy(&arena, slice_of(address)),
+            .disposition = slice_of(mailing->is_spam ? "quarantined" : state),
+            .at_ms = MAILING_MS};
+    }
+    tell(mailing);
+}
+
+/* One recipient releases the spam, or is tried again. Returns that one's outcome. */
+static const struct message_outcome *change_one(struct mailing *mailing)
+{
+    struct message_outcome *outcome =
+        &mailing->now[pick(mailing, mailing->is_spam ? PEOPLE : SLOW)];
+    if (mailing->is_spam) {
+        outcome->disposition = slice_of("split");
+    } else if (slice_is(outcome->disposition, "pending")) {
+        const size_t luck = pick(mailing, 30);
+        outcome->disposition = slice_of(luck == 0   ? "bounced"
+                                        : luck == 1 ? "delivered"
+                                                    : "pending");
+        outcome->response = slice_of(luck == 1 ? "250 ok" : "4.2.2 Mailbox full");
+        outcome->at_ms = MAILING_MS + mailing->count * MINUTE_MS;
+    }
+    tell(mailing);
+    return outcome;
+}
+
+static uint64_t count_with_keys(const struct index_key *keys, size_t key_count)
+{
+    struct selection selection = {.store = fixture.store, .arena = &arena};
+    selection_begin(&selection);
+    const uint64_t count =
+        selection_count(&selection, selection_messages(&selection, keys, key_count));
+    CHECK_OK(selection.status);
+    return count;
+}
+
+static void check_recipients(const struct mailing *mailing, struct codec_list stories)
+{
+    const struct message_story *story = stories.items;
+    CHECK_U64(stories.count, 1);
+    CHECK_U64(story->whole.outcomes.count, PEOPLE);
+    for (size_t i = 0; i < PEOPLE; i++) {
+        const struct message_outcome *outcome = &story->whole.outcomes.items[i];
+        CHECK_SLICE(outcome->recipient, mailing->now[i].recipient);
+        CHECK_SLICE(outcome->disposition, mailing->now[i].disposition);
+    }
+}
+
+/* Both readers know each recipient's state, and counts see the message once, under each state that it has. */
+static void check_mailing(struct mailing *mailing)
+{
+    static const char *const states[] = {"pending", "bounced", "quarantined", "split"};
+    const struct story_query query = {
+        .kind = RECORD_MESSAGE, .serial = slice_of("S"), .id = slice_of("5")};
+    struct arena scratch = {0};
+    struct codec_list stories;
+    size_t size = 0;
+    CHECK_OK(message_stories_applied(fixture.store, &scratch, &query, &size, &stories));
+    check_recipients(mailing, stories);
+    CHECK_OK(store_flush(fixture.store));
+    CHECK_OK(message_stories(fixture.store, &scratch, &query, &stories));
+    check_recipients(mailing, stories);
+    arena_release(&scratch);
+    CHECK_U64(count_with_keys(NULL, 0), 1);
+    for (size_t k = 0; k < sizeof states / sizeof *states; k++) {
+        const struct index_key keys[] = {
+            {RECORD_KEY_DISPOSITION, slice_of(states[k])},
+            {RECORD_KEY_RECIPIENT, mailing->now[pick(mailing, PEOPLE)].recipient}};
+        bool has = false;
+        for (size_t i = 0; i < PEOPLE; i++) {
+            has |= slice_is(mailing->now[i].disposition, states[k]);
+        }
+        CHECK_U64(count_with_keys(keys, 1), has);
+        CHECK_U64(count_with_keys(keys, 2), has);
+    }
+}
+
+/* Returns the bytes of the bodies and keys that its first command stores. */
+static size_t store_all(struct message_record *records, size_t count)
+{
+    struct submission submission = {0};
+    CHECK_OK(start(&submission, records, count));
+    const size_t size = submission.command.size;
+    run_to_end(&submission);
+    CHECK(last_letter(&submission) == 'D');
+    return size;
+}
+
+/* Returns how many changes have cost more than a quarter of the first record. */
+static size_t count_dear_changes(uint64_t level, uint64_t seed, size_t count)
+{
+    static struct mailing mailing;
+    size_t dear_count = 0;
+    open_at_level(level);
+    begin_mailing(&mailing, seed);
+    const size_t whole_size = store_all(mailing.told, 1);
+    for (size_t i = 1; i <= count; i++) {
+        (void)change_one(&mailing);
+        dear_count += store_all(&mailing.told[i], 1) > whole_size / 4;
+        if (pick(&mailing, 8) == 0 || i == count) {
+            check_mailing(&mailing);
+        }
+    }
+    close_store();
+    return dear_count;
+}
+
+/* Whole are each 33rd revision, and those with the first answer, delivery, bounce or release. */
+static void test_large_mailing_stores_what_has_changed(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 2; seed++) {
+        const size_t count = count_dear_changes(STORE_LEVEL, seed, CHANGES - 1);
+        CHECK(count <= CHANGES / STORE_INTERIM_MAX + 8);
+    }
+    CHECK_U64(count_dear_changes(STORE_INTERIM_LEVEL - 1, 1, 3), 3);
+}
+
+/* A few changes come in one of the ways in which they can. */
+static void store_some_changes(struct mailing *mailing)
+{
+    struct message_record *told = &mailing->told[mailing->count];
+    struct submission submissions[3] = {0};
+    struct message_outcome first = *change_one(mailing);
+    struct message_record fragment = part(told->revision, &first, 1);
+    (void)change_one(mailing);
+    (void)change_one(mailing);
+    switch (pick(mailing, 6)) {
+    case 0: /* In flight together. */
+        for (size_t i = 0; i < 3; i++) {
+            CHECK_OK(start(&submissions[i], &told[i], 1));
+        }
+        for (size_t i = 0; i < 3; i++) {
+            answer(&submissions[i]);
+        }
+        for (size_t i = 0; i < 3; i++) {
+            run_to_end(&submissions[i]);
+        }
+        break;
+    case 1: /* The first is late. */
+        (void)store_all(&told[1], 2);
+        (void)store_all(told, 1);
+        break;
+    case 2: /* A feed reads its log again. */ (void)store_all(&told[-1], 4); break;
+    case 3: /* A feed has forgotten the message, and another one has not. */
+        (void)store_all(&fragment, 1);
+        (void)store_all(told, 3);
+        break;
+    default: (void)store_all(told, 3);
+    }
+}
+
+static void test_large_mailing_in_any_order(void **state)
+{
+    static struct mailing mailing;
+    (void)state;
+    for (uint64_t seed = 1; seed <= MAILING_SEEDS; seed++) {
+        open_at_level(STORE_LEVEL);
+        begin_mailing(&mailing, seed);
+        (void)store_all(mailing.told, 1);
+        while (mailing.count < CHANGES / 3) {
+            store_some_changes(&mailing);
+            check_mailing(&mailing);
+        }
+        submit(&mailing.told[mailing.count - 1], 1, "PD", 0);
+        close_store();
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -988,6 +1209,8 @@ int main(void)
         cmocka_unit_test(test_overtaken_too_often),
         cmocka_unit_test(test_drafts_change_no_byte),
         cmocka_unit_test(test_invalid_record_has_no_draft),
+        cmocka_unit_test(test_large_mailing_stores_what_has_changed),
+        cmocka_unit_test(test_large_mailing_in_any_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
