@@ -19,7 +19,7 @@
  * becomes idle only then. */
 #define TURN_PROGRESS_MAX_MS (30 * DAY_MS)
 
-/* Records of one message that are given out only to tell of a delay. A large mailing's each repeat its roster. */
+/* Records of one message that are given out only to tell of a delay. A large mailing's each send its roster. */
 #define DELAY_RECORDS_MAX 32U
 #define LARGE_DELAY_RECORDS_MAX 2U
 

@@ -206,6 +206,11 @@ static void collect_mailbox(struct collector *to, struct slice address)
 {
     char room[MESSAGE_ADDRESS_SIZE_MAX * 2];
     char unquoted[MESSAGE_ADDRESS_SIZE_MAX];
+    /* The first names of a large mailing fill the list. */
+    if (!to->only_looks && to->count == to->count_max &&
+        (to->overflow >> (unsigned)RECORD_KEY_MAILBOX & 1U) != 0) {
+        return;
+    }
     address = record_address_unquote(address, unquoted);
     struct slice name = unicode_fold(record_mailbox_of(address), room, sizeof(room));
     for (size_t i = 0; i < COUNT(mailbox_lengths); i++) {

@@ -172,6 +172,17 @@ static bool continues_held_spam(const struct record_batch *batch, size_t index)
            slice_is(message_find_last_copy(found->merged)->reason, MESSAGE_SPAM_RELEASE);
 }
 
+/* Nobody has got this spam under its own MID, and its keys are the same as before. So the release gives no other
+ * message with its Message-ID a recipient to take over. */
+static bool is_only_released(const struct record_batch *batch, size_t index)
+{
+    const struct lookup_result *found = &batch->found[index];
+    return found->basis.weight > 0 && message_find_last_copy(found->merged) != NULL &&
+           continues_held_spam(batch, index) &&
+           !message_has_disposition(found->merged, MESSAGE_DELIVERED) &&
+           !message_has_disposition(found->merged, MESSAGE_PENDING);
+}
+
 static enum lead_kind passing_kind(const struct message_record *original, bool has_chain)
 {
     const enum lead_kind listed = has_chain ? LEAD_RELATIONS : LEAD_EMAIL;
@@ -190,7 +201,7 @@ void hand_over_note(struct hand_over *work, struct recent_mail *recent,
             (is_own && merged->relations.count == 1 && !has_unnamed_siblings(merged))) {
             continue;
         }
-        note_message(work, is_own ? NULL : recent, merged);
+        note_message(work, is_own || is_only_released(batch, i) ? NULL : recent, merged);
         const bool has_chain = message_chain_may_pass(merged);
         if ((has_chain || email_may_pass(merged)) && !continues_held_spam(batch, i) &&
             !(is_stored && precedes_its_copies(batch, i))) {

@@ -36,6 +36,8 @@
  *   because the history is read from the bodies in the order of their revisions, and a
  *   *supplement*, a part from a scanner's log, which does not know what became of the message.
  *   A part whose merged body would exceed 64 KiB is stored like a late one.
+ *   A part of a large mailing that changes no key is stored without most of the roster and its keys,
+ *   as an *interim record* (interim_record.h).
  *
  * What does a copy inherit?
  *   A split or rewritten copy has a MID of its own, and its log lines do not repeat connection,
@@ -58,7 +60,8 @@
  * Which record is current?
  *   Counts see one record of each message: the highest revision, unless lower ones with
  *   STORE_KEY_LATE arrived after it; then the last of those. The leader gives that key to each late
- *   part, which has the keys of all parts before it. store/rows/record_row.c applies the rule.
+ *   part, which has the keys of all parts before it. An interim record is never current.
+ *   store/rows/record_store.c applies the rule.
  *
  * An example. MID 5 goes to Bob and Eve; revisions are in milliseconds.
  *
@@ -103,8 +106,8 @@
  * Limits.
  *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
  *     generations of copies. Usually one revision is read, for it includes the earlier ones.
- *   - Each revision of a large mailing is stored with the whole roster and its keys, because counts
- *     and the export see only one record of a message.
+ *   - A large mailing is stored with its whole roster and keys when a key changes, after a late part,
+ *     and after at most 32 interim records. Each part still reads the roster, to compare the keys.
  *   - One command reads 4 MiB of stored records and holds 3 MiB. A batch that needs more is split.
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised

@@ -194,6 +194,27 @@ def check_scans(cluster: Cluster, archive: Archive) -> None:
     check(len(archive.search({"terms": {"email.local_id": list(hours)}})) == len(hours), "each is one document")
 
 
+def check_releases(cluster: Cluster, archive: Archive) -> None:
+    """Of 40 recipients, 35 have released spam. Its record lists 32 copies."""
+    at_ms = OLD - 5 * DAY
+    people = [f"r{rid}x@corp.test" for rid in range(40)]
+    reason = "released from the spam quarantine"
+    stored = count_stored(cluster)
+    submit(cluster, [
+        message(600, at_ms, disposition="quarantined", recipients=people, recipient_count=len(people),
+                outcomes=[{"rid": rid, "recipient": one, "disposition": "split" if rid < 35 else "quarantined"}
+                          for rid, one in enumerate(people)],
+                relations=[{"relation": "rewritten_as", "mid": 601 + rid, "reason": reason} for rid in range(32)]),
+        *(message(601 + rid, at_ms + 1000, recipients=[people[rid]],
+                  relations=[{"relation": "rewritten_from", "mid": 600, "reason": reason}]) for rid in range(35))])
+    archive.wait_complete()
+    wait_for("only the archive has them", lambda: count_stored(cluster) <= stored)
+    for rid, mid in (34, 635), (39, 600):
+        answer = ask_whole(cluster, "delivery.search", {"to": people[rid], "since_ms": at_ms - DAY})
+        check(([one["mid"] for one in answer["messages"]], answer.get("incomplete", False)) == ([mid], False),
+              f"{answer}")
+
+
 def check_not_stored(cluster: Cluster, _archive: Archive) -> None:
     """Only the archive has MID 5, and nothing has MID 999."""
     text = "tls_out:none from_domain:bank.example"
@@ -247,5 +268,5 @@ def play(world: World, ports: list[int]) -> None:
     cluster.form()
     archive = Archive(cluster, ports[:1])
     for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
-                 check_starting_index, check_failures, check_scans):
+                 check_starting_index, check_failures, check_scans, check_releases):
         step(cluster, archive)

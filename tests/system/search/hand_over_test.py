@@ -268,6 +268,11 @@ def test_a_large_mailing_is_retried(node: Node, feed: Feed) -> None:
     assert [(one["rid"], one["at_ms"]) for one in row["history"] if one["disposition"] == "pending"] == [
         (149, (START_S + 3600 * hour) * 1000) for hour in range(1, 5)]
     assert (states(node, "p1x"), states(node, "p149x")) == ([(1, "delivered")], [(1, "waiting")])
+    # A follower gets the message once, by the last revision that concerns the recipient.
+    last = {name: [row["sequence"] for row in node.call("records.search", {
+        "key": "query", "value": f"to:{name}@corp.example", "each_revision": True, "last_revision": True})["records"]]
+        for name in ("p1x", "p149x")}
+    assert last["p149x"] == [6] and last["p1x"] in ([1], [2])
     feed.mail("OUT", verdict_line(SHA256, int(time.time())), time.time())
     wait_for("the alert", lambda: "W32.Late" in str(node.call("alert.list")))
 
@@ -325,6 +330,10 @@ def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed:
         feed.read("MX", releases({mid: names[mid] for mid in part}))
         assert node.call("delivery.search", {"to": "p1x@corp.example"}).get("incomplete", False) == is_incomplete
     assert not node.call("delivery.search", {"to": "p2x@corp.example"}).get("incomplete")
+    # A judgement reaches them all, although only the original names the sender.
+    node.muster("case", "contain", f"from:{SENDER}", "--reason", "Phishing", "--yes")
+    wait_for("all copies are judged", lambda: node.call("report.count", {
+        "key": "query", "value": "verdict:analyst result:delivered"})["count"] == 1003, 60)
 
 
 def test_more_copies_than_a_record_lists(node: Node, feed: Feed) -> None:
