@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import json
 import threading
 import time
@@ -12,7 +13,7 @@ from archived import Archive, count_stored
 from opensearch import ask
 from writing import head, message, submit, tail
 from testenv.cluster import STEADY, Cluster, World
-from testenv.wait import check, wait_for
+from testenv.wait import Failure, check, wait_for
 
 DAY = 86400000
 NOW = int(time.time()) * 1000
@@ -199,7 +200,6 @@ def check_releases(cluster: Cluster, archive: Archive) -> None:
     at_ms = OLD - 5 * DAY
     people = [f"r{rid}x@corp.test" for rid in range(40)]
     reason = "released from the spam quarantine"
-    stored = count_stored(cluster)
     submit(cluster, [
         message(600, at_ms, disposition="quarantined", recipients=people, recipient_count=len(people),
                 outcomes=[{"rid": rid, "recipient": one, "disposition": "split" if rid < 35 else "quarantined"}
@@ -208,7 +208,13 @@ def check_releases(cluster: Cluster, archive: Archive) -> None:
         *(message(601 + rid, at_ms + 1000, recipients=[people[rid]],
                   relations=[{"relation": "rewritten_from", "mid": 600, "reason": reason}]) for rid in range(35))])
     archive.wait_complete()
-    wait_for("only the archive has them", lambda: count_stored(cluster) <= stored)
+
+    def is_deleted() -> bool:
+        with contextlib.suppress(Failure):  # There may be nothing to confirm yet, or any more.
+            cluster.leader().muster("retention", "confirm", "--yes")
+        return count_stored(cluster, until_ms=at_ms + DAY) == 0
+
+    wait_for("only the archive has them", is_deleted, 120, poll_s=0.5)
     for rid, mid in (34, 635), (39, 600):
         answer = ask_whole(cluster, "delivery.search", {"to": people[rid], "since_ms": at_ms - DAY})
         check(([one["mid"] for one in answer["messages"]], answer.get("incomplete", False)) == ([mid], False),

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import itertools
 import json
 import os
+import re
 import time
 from typing import Any
 
@@ -330,8 +331,11 @@ def test_the_help_desk_learns_of_copies_that_were_not_followed(node: Node, feed:
         feed.read("MX", releases({mid: names[mid] for mid in part}))
         assert node.call("delivery.search", {"to": "p1x@corp.example"}).get("incomplete", False) == is_incomplete
     assert not node.call("delivery.search", {"to": "p2x@corp.example"}).get("incomplete")
-    # A judgement reaches them all, although only the original names the sender.
-    node.muster("case", "contain", f"from:{SENDER}", "--reason", "Phishing", "--yes")
+    # A judgement of the original reaches all copies, which takes the recorder two turns.
+    contain = ("case", "contain", "mid:1", "--reason", "Phishing", "--yes")
+    group = re.search(r"ID (\w+)", node.muster(*contain, expect=7))
+    assert group is not None
+    node.world.muster(node, *contain, "--group", group[1])
     wait_for("all copies are judged", lambda: node.call("report.count", {
         "key": "query", "value": "verdict:analyst result:delivered"})["count"] == 1003, 60)
 
