@@ -215,10 +215,12 @@ def check_releases(cluster: Cluster, archive: Archive) -> None:
         return count_stored(cluster, until_ms=at_ms + DAY) == 0
 
     wait_for("only the archive has them", is_deleted, 120, poll_s=0.5)
-    for rid, mid in (34, 635), (39, 600):
-        answer = ask_whole(cluster, "delivery.search", {"to": people[rid], "since_ms": at_ms - DAY})
-        check(([one["mid"] for one in answer["messages"]], answer.get("incomplete", False)) == ([mid], False),
-              f"{answer}")
+
+    def told(rid: int) -> list[int] | None:
+        answer = cluster.call("delivery.search", {"to": people[rid], "since_ms": at_ms - DAY})
+        return None if answer.get("incomplete") else [one["mid"] for one in answer["messages"]]
+
+    wait_for("the help desk has whole answers", lambda: (told(34), told(39)) == ([635], [600]), 60, poll_s=0.5)
 
 
 def check_not_stored(cluster: Cluster, _archive: Archive) -> None:
