@@ -246,14 +246,17 @@ static struct status compare(const struct message_finder *finder, const struct r
     return status;
 }
 
-/* Whether no hit of the message was stored later. A later record has the keys of the whole message, and so is a hit
- * whenever the message matches, unless it is an interim record. */
-static struct status find_last(const struct message_finder *finder,
-                               const struct record_view *record, struct codec_list revisions,
-                               bool *is_last)
+/* With `last_revision`: whether no hit of the message was stored later. A later record has the keys of the whole
+ * message, and so is a hit whenever the message matches, unless it is an interim record. */
+static struct status check_last(const struct message_finder *finder,
+                                const struct record_view *record, struct codec_list revisions,
+                                bool *is_last)
 {
     const struct record_view *views = revisions.items;
     struct status status = OK;
+    if (!finder->last_revision) {
+        return OK;
+    }
     *is_last = !record->is_out_of_order;
     for (size_t i = revisions.count; *is_last && !failed(status) && i-- > 0;) {
         bool is_hit = views[i].sequence > record->sequence && !views[i].is_out_of_order;
@@ -286,9 +289,7 @@ static struct status consider(struct message_finder *finder, const struct codec_
     finder->revision_count += story->revision_count;
     if (finder->each_revision) {
         bool is_last = true;
-        if (finder->last_revision) {
-            status = find_last(finder, hit->record, revisions, &is_last);
-        }
+        status = check_last(finder, hit->record, revisions, &is_last);
         if (!is_last) {
             return status;
         }
