@@ -416,8 +416,19 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
 }
 
+static void list_addresses(const struct message_record *record, struct buffer *out)
+{
+    const size_t count = record->recipients.count;
+    for (size_t i = 0; i < count + record->outcomes.count; i++) {
+        const struct slice address =
+            i < count ? record->recipients.items[i] : record->outcomes.items[i - count].recipient;
+        buffer_append(out, address.data, address.size);
+        buffer_append(out, "\n", 1);
+    }
+}
+
 static void list_keys(const struct message_record *record, uint64_t level, bool derives,
-                      struct arena *arena, struct record_key_list *out)
+                      struct arena *arena, struct record_key_list *out, struct buffer *addresses)
 {
     /* The sender with and without a tag, MID, Message-ID and the From domain. */
     const size_t single = 5;
@@ -440,7 +451,9 @@ static void list_keys(const struct message_record *record, uint64_t level, bool 
         add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
     }
     add_target_keys(&adder, &targets);
-    if (has_roster) {
+    if (has_roster && addresses != NULL) {
+        list_addresses(&whole, addresses);
+    } else if (has_roster) {
         add_roster(adder, &whole);
     }
 }
@@ -448,7 +461,14 @@ static void list_keys(const struct message_record *record, uint64_t level, bool 
 void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
                           struct record_key_list *out)
 {
-    list_keys(record, level, true, arena, out);
+    list_keys(record, level, true, arena, out, NULL);
+}
+
+void record_keys_beside_roster(const struct message_record *record, uint64_t level,
+                               struct arena *arena, struct record_key_list *out,
+                               struct buffer *addresses)
+{
+    list_keys(record, level, true, arena, out, addresses);
 }
 
 void record_keys_for(const struct message_record *record, const struct record_key_list *asked,
@@ -458,7 +478,7 @@ void record_keys_for(const struct message_record *record, const struct record_ke
     for (size_t i = 0; i < asked->count; i++) {
         derives |= key_row_get(asked->items[i].kind)->level > 1;
     }
-    list_keys(record, RECORD_KEYS_LEVEL_MAX, derives, arena, out);
+    list_keys(record, RECORD_KEYS_LEVEL_MAX, derives, arena, out, NULL);
 }
 
 void record_keys(const struct message_record *record, struct arena *arena,

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import json
 import threading
 import time
@@ -12,7 +13,7 @@ from archived import Archive, count_stored
 from opensearch import ask
 from writing import head, message, submit, tail
 from testenv.cluster import STEADY, Cluster, World
-from testenv.wait import check, wait_for
+from testenv.wait import Failure, check, wait_for
 
 DAY = 86400000
 NOW = int(time.time()) * 1000
@@ -194,6 +195,34 @@ def check_scans(cluster: Cluster, archive: Archive) -> None:
     check(len(archive.search({"terms": {"email.local_id": list(hours)}})) == len(hours), "each is one document")
 
 
+def check_releases(cluster: Cluster, archive: Archive) -> None:
+    """Of 40 recipients, 35 have released spam. Its record lists 32 copies."""
+    at_ms = OLD - 5 * DAY
+    people = [f"r{rid}x@corp.test" for rid in range(40)]
+    reason = "released from the spam quarantine"
+    submit(cluster, [
+        message(600, at_ms, disposition="quarantined", recipients=people, recipient_count=len(people),
+                outcomes=[{"rid": rid, "recipient": one, "disposition": "split" if rid < 35 else "quarantined"}
+                          for rid, one in enumerate(people)],
+                relations=[{"relation": "rewritten_as", "mid": 601 + rid, "reason": reason} for rid in range(32)]),
+        *(message(601 + rid, at_ms + 1000, recipients=[people[rid]],
+                  relations=[{"relation": "rewritten_from", "mid": 600, "reason": reason}]) for rid in range(35))])
+    archive.wait_complete()
+
+    def is_deleted() -> bool:
+        with contextlib.suppress(Failure):  # There may be nothing to confirm yet, or any more.
+            cluster.leader().muster("retention", "confirm", "--yes")
+        return count_stored(cluster, until_ms=at_ms + DAY) == 0
+
+    wait_for("only the archive has them", is_deleted, 120, poll_s=0.5)
+
+    def told(rid: int) -> list[int] | None:
+        answer = cluster.call("delivery.search", {"to": people[rid], "since_ms": at_ms - DAY})
+        return None if answer.get("incomplete") else [one["mid"] for one in answer["messages"]]
+
+    wait_for("the help desk has whole answers", lambda: (told(34), told(39)) == ([635], [600]), 60, poll_s=0.5)
+
+
 def check_not_stored(cluster: Cluster, _archive: Archive) -> None:
     """Only the archive has MID 5, and nothing has MID 999."""
     text = "tls_out:none from_domain:bank.example"
@@ -247,5 +276,5 @@ def play(world: World, ports: list[int]) -> None:
     cluster.form()
     archive = Archive(cluster, ports[:1])
     for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
-                 check_starting_index, check_failures, check_scans):
+                 check_starting_index, check_failures, check_scans, check_releases):
         step(cluster, archive)
