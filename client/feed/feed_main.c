@@ -506,9 +506,12 @@ static struct status after_chunk(struct feed *feed)
         feed_progress(&summary, feed->follow != NULL ? log_follow_remaining(feed->follow) : 0);
         feed->progress_ms = now_ms;
     }
-    bool is_due = now_ms - feed->saved_ms >= SAVE_EVERY_MS ||
-                  (feed->follow != NULL && log_follow_held(feed->follow) > HELD_FILES);
-    return is_due ? save(feed) : OK;
+    /* Many small files may not fill a batch, and each is held until its records are stored. */
+    if (feed->follow != NULL && log_follow_held(feed->follow) > HELD_FILES) {
+        const struct status status = submit(feed);
+        return failed(status) ? status : save(feed);
+    }
+    return now_ms - feed->saved_ms >= SAVE_EVERY_MS ? save(feed) : OK;
 }
 
 /* ------------------------------------------------------------------------------------ reading */

@@ -179,6 +179,15 @@ def printed(world: World, text: str, *options: str) -> tuple[list[str], str]:
     return [json.loads(line)["start"] for line in done.stdout.splitlines()], done.stderr
 
 
+def test_a_folder_with_one_message_a_file(world: World, node: Node) -> None:
+    """A checkpoint reaches back 1024 files, and two batches of these reach further."""
+    folder = pathlib.Path(world.directory, "small")
+    for mid in range(1, 1501):
+        write(folder / f"mail.{mid}", stamped(NOON_S + mid, bare_lines(mid)), mid)
+    code, told, said = read(node, "--batch=1000", folder)
+    check_equal(f"stored ({said})", (code, told["accepted"]), (0, 1500))
+
+
 def test_zones_of_files(world: World) -> None:
     by_name = ["--serial=esa2=B", "--force-timezone=esa1.example.com=Europe/Berlin,B=Asia/Tokyo"]
     cef = "CEF:0|Cisco|C1|15|ESA_CONSOLIDATED_LOG_EVENT|Event|5|ESAMID=5 act=DELIVERED"
