@@ -226,6 +226,7 @@ add_room(server
         search/message_finder.c
         search/reads.c
         search/record_page.c
+        search/request_numbers.c
         search/search_archive.c
         search/search_classes.c
         search/search_hits.c
@@ -255,7 +256,6 @@ add_room(server
         reports/report_top.c
         reports/reporter.c
         reports/summary_maker.c
-        reports/request_numbers.c
         reports/row_rule.c
         reports/row_tally.c
         reports/search_count.c

@@ -8,6 +8,7 @@
 #include "base/array.h"
 #include "base/text.h"
 #include "protocol/link.h"
+#include "protocol/link_parameter.h"
 #include "protocol/record_danger.h"
 #include "protocol/record_outcome.h"
 
@@ -110,21 +111,14 @@ struct link_list link_list_of(const struct message_record *record, struct arena 
     return list;
 }
 
-/* A gateway logs a link as the mail's HTML has it, with "&amp;". */
-static struct slice take_pair(struct slice *query)
-{
-    (void)slice_skip_caseless(query, "amp;");
-    return slice_take_until(query, "&");
-}
-
 static bool has_parameters(struct slice query, struct slice wanted)
 {
     bool found = true;
     while (found && wanted.size > 0) {
-        const struct slice pair = take_pair(&wanted);
+        const struct slice pair = link_take_parameter(&wanted);
         found = pair.size == 0;
         for (struct slice rest = query; !found && rest.size > 0;) {
-            found = slice_equal(take_pair(&rest), pair);
+            found = slice_equal(link_take_parameter(&rest), pair);
         }
     }
     return found;

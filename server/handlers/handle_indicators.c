@@ -13,6 +13,7 @@
 
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/indicators.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -63,6 +64,7 @@ struct indicator_job {
     /* A bit for each key whose needs were all checked. Those of a party to mail leave out the links. */
     uint64_t checked_kinds;
     struct walked_host *walked;
+    struct sampled_host *sampled;
     uint64_t key_level;
     /* The values of the present batch that the archive lacks, and how many entries of the batch are left. */
     struct slice unarchived[BATCH_MAX];
@@ -260,7 +262,20 @@ static void add_notes(struct indicator_job *job, const struct search_plan *plan,
                                                       .is_empty = is_empty,
                                                       .is_covered = is_covered,
                                                       .follows_links = true,
+                                                      .sampled = &job->sampled,
                                                       .freshness = &job->hits.freshness});
+}
+
+/* link_requests_find() counts the other forms of a link, and sifts a host once for the whole list. Of the archive it
+ * reads only the newest requests, so there the search must look for them, too. */
+static void leave_out_other_forms(const struct indicator_job *job, struct search_term *term)
+{
+    const struct search_choice *last = &term->choices[term->count - 1];
+    if (last->kind == RECORD_KEY_URL && slice_begins(last->text, LINK_QUESTION_MARK) &&
+        term->count > 1 &&
+        job->query.since_ms >= archive_reach_cut_ms(job->report.reach, ARCHIVE_WEB)) {
+        term->count--;
+    }
 }
 
 static void look_up(struct indicator_job *job, const struct record_observable *indicator,
@@ -289,6 +304,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
             row.at_least = job->unknown[kind]->at_least || is_archive_missing(report);
         } else {
             plan.terms.items[0].implies_reply_to = true;
+            leave_out_other_forms(job, &plan.terms.items[0]);
             count_row(job, &plan, &row);
             add_notes(job, &plan, &row);
             job->unknown[kind] = &job->hits.rows.items[job->hits.rows.count];
@@ -379,6 +395,7 @@ static struct status run_job(struct read_job *read)
     job->asked_kinds = 0;
     job->checked_kinds = 0;
     job->walked = NULL;
+    job->sampled = NULL;
     job->key_level = store_key_level(report->store);
     job->unarchived_count = job->batch_left = 0;
     memset(job->unknown, 0, sizeof job->unknown);

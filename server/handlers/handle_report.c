@@ -264,6 +264,7 @@ struct status handle_report_affected(struct call *call, const struct rpc_affecte
 static void run_held(struct job *job)
 {
     held_mail(&job->report, &job->plan, &job->view.held);
+    job->plan.hides_requests = true; /* The notes are about mail alone. */
 }
 
 struct status handle_report_held(struct call *call, const struct rpc_search *in)
@@ -410,7 +411,7 @@ static void fit_top(struct rpc_top *top, struct arena *arena)
     const size_t names_size = 160; /* A row without its value and label, at most. */
     size_t left = (size_t)RPC_FRAME_SIZE_MAX / 16 * 15;
     size_t count = 0;
-    for (; count < top->values.count; count++) {
+    for (; count < top->values.count && count < RPC_TOP_MAX; count++) {
         const struct rpc_top_value *row = &top->values.items[count];
         const size_t size = names_size + row->value.size + row->label.size;
         if (size > left) {
@@ -418,7 +419,7 @@ static void fit_top(struct rpc_top *top, struct arena *arena)
         }
         left -= size;
     }
-    if (count < top->values.count || count == RPC_TOP_MAX) {
+    if (count < top->values.count) {
         top->values.count = count;
         note_list_add(&top->freshness.notes, arena, CODED_TOP_CUT(count));
     }
@@ -426,7 +427,9 @@ static void fit_top(struct rpc_top *top, struct arena *arena)
 
 static void run_top(struct job *job)
 {
-    report_top(&job->report, &job->plan, job->ranking, &job->view.top);
+    struct report_ranking asked = job->ranking;
+    asked.limit += asked.limit == RPC_TOP_MAX; /* One more row tells whether the list is cut. */
+    report_top(&job->report, &job->plan, asked, &job->view.top);
     fit_top(&job->view.top, &job->report.arena);
     report_share_add(&job->report, &job->plan, job->ranking.key, &job->view.top);
     note_copies(job);

@@ -15,6 +15,7 @@
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "protocol/report_keys.h"
+#include "reports/affected_links.h"
 #include "reports/link_requests.h"
 #include "reports/message_sample.h"
 #include "search_earlier.h"
@@ -244,21 +245,75 @@ static bool links_to(const struct message_record *message, struct slice text)
     return found;
 }
 
+/* The links of a host's newest mail. */
+struct sampled_host {
+    struct sampled_host *next;
+    struct slice name;
+    struct link_list *mails;
+    size_t count;
+};
+
+struct host_sampling {
+    struct message_finder finder;
+    struct sampled_host *host;
+    struct arena *arena;
+};
+
+static struct status keep_links(void *context, const struct message_story *story)
+{
+    struct host_sampling *sampling = context;
+    struct sampled_host *host = sampling->host;
+    host->mails[host->count++] = link_list_of(&story->whole, sampling->arena);
+    sampling->finder.is_full = host->count == MESSAGE_SAMPLE_COUNT_MAX;
+    return OK;
+}
+
+/* Whether the newest mail of a plan for the link's host has the link in any form. */
+static bool is_in_sample(struct report *report, const struct search_answer *answer,
+                         const struct search_plan *plan, const struct link_parts *link)
+{
+    struct sampled_host *host = *answer->sampled;
+    bool found = false;
+    while (host != NULL && !slice_equal(host->name, link->host)) {
+        host = host->next;
+    }
+    if (host == NULL) {
+        host = arena_alloc(answer->arena, 1, sizeof *host);
+        *host = (struct sampled_host){
+            .next = *answer->sampled,
+            .name = arena_copy(answer->arena, link->host),
+            .mails = arena_alloc(answer->arena, MESSAGE_SAMPLE_COUNT_MAX, sizeof *host->mails)};
+        *answer->sampled = host;
+        struct host_sampling sampling = {
+            {.context = &sampling, .visit = keep_links}, host, answer->arena};
+        (void)affected_walk(report, plan, &sampling.finder);
+    }
+    for (size_t i = 0; !found && i < host->count; i++) {
+        found = link_has_any_page(link, host->mails[i]);
+    }
+    return found;
+}
+
 static void note_other_mail(struct report *report, const struct search_answer *answer, size_t index,
                             struct search_choice link)
 {
     if (link.kind != RECORD_KEY_URL) {
         return;
     }
-    const struct slice name = link_parts_of(link.text, &report->arena).host;
-    struct search_choice host = {link_host_key(name), name};
+    const struct link_parts parts = link_parts_of(link.text, &report->arena);
+    struct search_choice host = {link_host_key(parts.host), parts.host};
     struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
     struct search_plan others = *answer->plan;
-    others.terms.items[index].excludes = true;
-    search_plan_add(&others, (struct search_term){.choices = &host, .count = 1});
+    struct search_term asked = others.terms.items[index];
+    others.terms.items[index] = (struct search_term){.choices = &host, .count = 1};
     search_plan_add(&others, (struct search_term){.choices = &mail, .count = 1});
-    if (search_choice_is_key(&host) &&
-        message_sample_take(report, others, (struct message_test){links_to, link.text}).is_found) {
+    if (!search_choice_is_key(&host) || others.terms.count == SEARCH_TERMS_MAX ||
+        (answer->sampled != NULL && !is_in_sample(report, answer, &others, &parts))) {
+        return;
+    }
+    asked.excludes = true;
+    search_plan_add(&others, asked);
+    if (message_sample_take(report, others, (struct message_test){links_to, link.text}).is_found) {
         struct buffer search = {0};
         observable_search_print(&host, 1, &search);
         search_notes_print_other_terms(&answer->plan->terms, index, &search);

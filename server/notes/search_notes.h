@@ -12,6 +12,8 @@
 
 #include "reports/report.h"
 
+struct sampled_host;
+
 struct search_answer {
     const struct search_plan *plan;
     /* The key of a top list, or NULL. */
@@ -32,6 +34,9 @@ struct search_answer {
     bool has_own_period;
     /* An earlier plan of the same answer has had the same needs (coverage_check.h). */
     bool is_covered;
+    /* Optional, for many plans that differ only in their link: the mail of a host is then looked at once. The list
+     * begins as NULL, and lies in `arena`. */
+    struct sampled_host **sampled;
     /* If not 0, the reader cannot search for rejected connections, and is told of those from this time on. */
     uint64_t connections_from_ms;
 

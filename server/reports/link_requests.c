@@ -11,26 +11,77 @@
 #include "base/clock.h"
 #include "search_select.h"
 
+/* The hosts of one list keep so many requests of the cluster in all, at 16 bytes each. */
+#define KEPT_REQUESTS_MAX 4000000U
+
 /* ---- Sifting ---- */
+
+struct kept_request {
+    uint64_t sequence;
+    uint64_t visit;
+};
+
+/* A host's requests for pages. */
+struct kept_requests {
+    /* NULL if there were more than `count_max`. */
+    struct kept_request *items;
+    size_t count;
+    size_t count_max;
+};
 
 struct sifting {
     const struct search_plan *plan;
     const struct visit_sieve *sieve;
+    /* Without a sieve, the connections and the requests that may open this link are read. */
+    struct page_print link;
+    /* Optional: gets all requests for pages. */
+    struct kept_requests *all;
     struct message_finder *finder;
     /* If this is set, it counts the connections, and they are not visited. */
     uint64_t *connections;
     struct selection *selection;
     uint64_t *kept;
+    /* By word of a set: the sequence of its lowest bit. */
+    uint64_t *sequences;
     size_t read_count;
 };
+
+static bool passes(const struct sifting *sifting, uint64_t visit)
+{
+    if (sifting->sieve != NULL) {
+        return (sifting->sieve->words[visit % REQUEST_VISIT_END / 64] >> visit % 64 & 1U) != 0;
+    }
+    return visit == LINK_VISIT_CONNECTION || request_numbers_may_open(sifting->link, visit);
+}
+
+static bool note_sequence(void *context, size_t word, uint64_t bit, uint64_t sequence)
+{
+    ((uint64_t *)context)[word] = sequence - (uint64_t)__builtin_ctzll(bit);
+    return true;
+}
+
+static void begin_keeping(struct sifting *sifting, const uint64_t *set, struct arena *arena)
+{
+    const uint64_t count = selection_count(sifting->selection, set);
+    uint64_t *sequences = selection_new_set(sifting->selection);
+    if (count <= sifting->all->count_max &&
+        selection_each(sifting->selection, set, sequences, note_sequence)) {
+        sifting->all->items = arena_alloc(arena, count + 1, sizeof *sifting->all->items);
+        sifting->sequences = sequences;
+    }
+}
 
 static void sift_member(void *context, size_t word, uint64_t bit, uint64_t visit)
 {
     const struct sifting *sifting = context;
     if (visit == LINK_VISIT_CONNECTION && sifting->connections != NULL) {
         (*sifting->connections)++;
-    } else if ((sifting->sieve->words[visit % REQUEST_VISIT_END / 64] >> visit % 64 & 1U) != 0) {
+    } else if (passes(sifting, visit)) {
         sifting->kept[word] |= bit;
+    }
+    if (sifting->sequences != NULL && visit >= LINK_VISIT_PAGE) {
+        sifting->all->items[sifting->all->count++] =
+            (struct kept_request){sifting->sequences[word] + (uint64_t)__builtin_ctzll(bit), visit};
     }
 }
 
@@ -81,6 +132,9 @@ static bool walk_cluster(struct report *report, struct sifting sifting, uint64_t
     search_select_until(report, &plan, sifting.finder->end_at_ms, &set);
     sifting.selection = &set.selection;
     sifting.kept = selection_new_set(&set.selection);
+    if (sifting.all != NULL) {
+        begin_keeping(&sifting, set.messages, &report->arena);
+    }
     const bool is_sifted = selection_numbers(&set.selection, set.messages, REQUEST_NUMBER_VISIT,
                                              &sifting, sift_member);
     const bool is_read = selection_each(&set.selection, sifting.kept, &sifting, read_member);
@@ -89,6 +143,21 @@ static bool walk_cluster(struct report *report, struct sifting sifting, uint64_t
         report->status = archive_reach_check(report->reach);
     }
     return set.is_exact && is_sifted && is_read;
+}
+
+/* As walk_cluster(), for the pages that an earlier walk has kept. */
+static bool walk_kept(struct report *report, struct sifting sifting, struct kept_requests all)
+{
+    struct selection reading = {.store = report->store, .status = report->status};
+    bool is_whole = true;
+    sifting.selection = &reading;
+    sifting.finder->end_at_ms = report->end_at_ms;
+    for (size_t i = 0; is_whole && !failed(reading.status) && i < all.count; i++) {
+        is_whole = !passes(&sifting, all.items[i].visit) ||
+                   read_member(&sifting, 0, 0, all.items[i].sequence);
+    }
+    report->status = reading.status;
+    return is_whole;
 }
 
 static bool walk_archive(struct report *report, struct search_plan plan, uint64_t cut_ms,
@@ -119,6 +188,10 @@ struct walked_page {
 struct walked_host {
     struct walked_host *next;
     struct slice name;
+    /* Of the cluster. */
+    struct kept_requests requests;
+    uint64_t cluster_connections;
+    /* Of the archive. */
     struct walked_page *pages;
     uint64_t connections;
     bool is_partial;
@@ -126,6 +199,9 @@ struct walked_host {
 
 struct host_walk {
     struct report *report;
+    /* What the list's other links have found out, or NULL. */
+    struct walked_host *known;
+    bool is_first;
     /* Gets the pages of the walk, unless it is NULL. */
     struct walked_host *kept;
     struct link_requests *requests;
@@ -161,13 +237,25 @@ static struct status visit_request(void *context, const struct message_story *st
     return requests->visit != NULL ? requests->visit(requests->context, story) : OK;
 }
 
-static const struct walked_host *find_walked(const struct link_requests *requests,
-                                             struct slice name)
+/* NULL without a list of hosts. */
+static struct walked_host *find_walked(const struct host_walk *walk, bool *is_new)
 {
-    const struct walked_host *host = requests->walked != NULL ? *requests->walked : NULL;
-    while (host != NULL && !slice_equal(host->name, name)) {
-        host = host->next;
+    struct walked_host **first = walk->requests->walked;
+    size_t count_max = KEPT_REQUESTS_MAX;
+    if (first == NULL) {
+        return NULL;
     }
+    for (struct walked_host *host = *first; host != NULL; host = host->next) {
+        if (slice_equal(host->name, walk->link.host)) {
+            return host;
+        }
+        count_max -= host->requests.count;
+    }
+    struct walked_host *host = arena_alloc(&walk->report->arena, 1, sizeof *host);
+    *host = (struct walked_host){
+        .next = *first, .name = walk->link.host, .requests.count_max = count_max};
+    *first = host;
+    *is_new = true;
     return host;
 }
 
@@ -183,17 +271,13 @@ static bool was_opened(const struct walked_host *host, const struct link_parts *
 static void count_archived(struct host_walk *walk, const struct search_plan *plan, uint64_t cut_ms)
 {
     struct link_requests *requests = walk->requests;
-    const struct walked_host *known = find_walked(requests, walk->link.host);
-    if (known != NULL && !was_opened(known, &walk->link)) {
+    const struct walked_host *known = walk->known;
+    if (known != NULL && !walk->is_first && !was_opened(known, &walk->link)) {
         requests->connections += known->connections;
         requests->is_partial |= known->is_partial;
         return;
     }
-    if (known == NULL && requests->walked != NULL) {
-        walk->kept = arena_alloc(&walk->report->arena, 1, sizeof *walk->kept);
-        *walk->kept = (struct walked_host){.next = *requests->walked, .name = walk->link.host};
-        *requests->walked = walk->kept;
-    }
+    walk->kept = walk->is_first ? walk->known : NULL;
     const uint64_t connections_before = requests->connections;
     struct message_finder finder = {
         .revision_max = requests->archived_max, .context = walk, .visit = visit_request};
@@ -221,20 +305,28 @@ static void count_in_cluster(struct host_walk *walk, const struct search_plan *p
     struct link_requests *requests = walk->requests;
     struct message_finder finder = {
         .revision_max = requests->read_max, .context = walk, .visit = visit_request};
-    struct visit_sieve sieve = {0};
-    struct sifting sifting = {.plan = plan, .sieve = &sieve, .finder = &finder};
+    struct walked_host *known = walk->known;
+    struct sifting sifting = {.plan = plan,
+                              .link = request_numbers_print(&walk->link),
+                              .all = walk->is_first ? &known->requests : NULL,
+                              .finder = &finder};
     const uint64_t connections_before = requests->connections;
-    if (walk->link.is_site) {
-        memset(&sieve, UINT8_MAX, sizeof sieve);
-    }
-    visit_sieve_add(&sieve, LINK_VISIT_CONNECTION);
-    visit_sieve_add(&sieve, request_numbers_page(&walk->link));
     /* The key of an address may be the client's own, which only the record tells. */
     if (requests->visit == NULL && walk->host.kind == RECORD_KEY_DOMAIN &&
         has_only_links(walk->term)) {
         sifting.connections = &requests->connections;
     }
-    requests->is_partial |= !walk_cluster(walk->report, sifting, cut_ms);
+    if (known != NULL && known->requests.items != NULL) {
+        requests->is_partial |= !walk_kept(walk->report, sifting, known->requests);
+        requests->connections += known->cluster_connections;
+    } else if (!walk_cluster(walk->report, sifting, cut_ms)) {
+        requests->is_partial = true;
+        if (known != NULL) {
+            known->requests.items = NULL;
+        }
+    } else if (known != NULL) {
+        known->cluster_connections = requests->connections - connections_before;
+    }
     if (requests->connections > connections_before) {
         requests->host = walk->host;
     }
@@ -254,6 +346,7 @@ static void walk_host(struct report *report, const struct search_plan *plan, siz
     if (!search_choice_is_key(&walk.host)) {
         return;
     }
+    walk.known = find_walked(&walk, &walk.is_first);
     const uint64_t cut_ms = cut_of(report);
     struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
     struct search_plan wider = *plan;

@@ -1,7 +1,8 @@
 /*
  * The web requests that belong to a link (protocol/link_visit.h), and that a search for that link does not find. The
- * index has only whole URLs, so the requests to the link's host are sifted by a hash of their paths (request_numbers.h),
- * and the few that remain are read. The archive has no such hashes, so there all requests to the host are read.
+ * index has only whole URLs, so the requests to the link's host are sifted by hashes of their paths and parameters
+ * (search/request_numbers.h), and the few that remain are read.
+ * The archive has no such hashes, so there all requests to the host are read.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,8 +11,8 @@
 
 #include "protocol/link_visit.h"
 #include "report.h"
-#include "request_numbers.h"
 #include "search/message_finder.h"
+#include "search/request_numbers.h"
 
 struct walked_host;
 
@@ -20,7 +21,8 @@ struct link_requests {
     size_t read_max;
     size_t archived_max;
     /* Optional, for many plans that differ only in their link, and without `visit`. The list begins as NULL, and lies in
-     * the report's arena. The archive is then asked again about a host only for a link that somebody has opened. */
+     * the report's arena. The cluster's requests to a host are then sifted once. The archive is asked again about
+     * a host only for a link that somebody has opened. */
     struct walked_host **walked;
     void *context;
     /* Optional: gets each request that is counted. */

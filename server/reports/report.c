@@ -16,7 +16,7 @@
 #include "protocol/delivery.h"
 #include "report_archive.h"
 #include "report_overlap.h"
-#include "request_numbers.h"
+#include "search/request_numbers.h"
 #include "search_select.h"
 
 /* ---- Selections ---- */

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "catalogue/search_details.h"
 #include "protocol/note_list.h"
-#include "request_numbers.h"
+#include "search/request_numbers.h"
 
 /* Of the report's time, so much is left for the rows' other numbers. */
 #define RESERVE_MS 1500U

@@ -6,8 +6,10 @@
 #include "search_match.h"
 
 #include "base/array.h"
+#include "base/text.h"
 #include "protocol/delivery.h"
 #include "protocol/value_question.h"
+#include "request_numbers.h"
 
 enum stage { STAGE_KEYS, STAGE_COLUMNS, STAGE_COLUMNS_AND_RECORDS };
 
@@ -129,6 +131,30 @@ static void apply_values(struct search_match *match, struct value_question quest
     selection_unite(selection, match->choice_possible, match->choice_sure);
 }
 
+struct page_test {
+    struct page_print link;
+    uint64_t *others;
+};
+
+static void test_page(void *context, size_t word, uint64_t bit, uint64_t visit)
+{
+    const struct page_test *test = context;
+    test->others[word] |= request_numbers_may_open(test->link, visit) ? 0 : bit;
+}
+
+/* The keys of "//example.com/form?id=7" leave every request for that form. Their numbers rule out nearly all others. */
+static void apply_page(struct search_match *match, struct slice question)
+{
+    struct selection *selection = match->selection;
+    const struct link_parts link = link_parts_of_question(question, selection->arena);
+    struct page_test test = {request_numbers_print(&link), match->scratch[0]};
+    selection->measure = request_numbers_measure;
+    selection_clear(selection, test.others);
+    (void)selection_numbers(selection, match->choice_possible, REQUEST_NUMBER_VISIT, &test,
+                            test_page);
+    selection_subtract(selection, match->choice_possible, test.others);
+}
+
 /* ---- A term ---- */
 
 /* Take the records that surely fail the term out of the possible ones. Returns true if values may decide more of them.
@@ -147,7 +173,12 @@ static bool apply_term(struct search_match *match, const struct search_term *ter
         if (has_question && stage != STAGE_KEYS) {
             apply_values(match, question, stage);
         }
-        has_values |= has_question;
+        const bool is_page =
+            choice->kind == RECORD_KEY_URL && slice_begins(choice->text, LINK_QUESTION_MARK);
+        if (is_page && stage != STAGE_KEYS) {
+            apply_page(match, choice->text);
+        }
+        has_values |= has_question || is_page;
         selection_unite(selection, match->term_sure, match->choice_sure);
         selection_unite(selection, match->term_possible, match->choice_possible);
     }

@@ -16,6 +16,7 @@
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/answer_words.h"
 #include "protocol/mail_report.h"
 #include "protocol/methods.h"
 
@@ -392,6 +393,11 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
         if (names_replace && values[i].label.size > 0) {
             rows[i].value.value = values[i].label;
         }
+        if (key == key_row_get(RECORD_KEY_DISPOSITION) &&
+            slice_is(query->direction, RECORD_DIRECTION_WEB)) {
+            const struct message_record request = {.direction = query->direction};
+            rows[i].value.value = result_outcome_of(&request, values[i].value);
+        }
         has_names |= !names_replace && values[i].label.size > 0;
     }
     struct column columns[CODEC_FIELDS_MAX];
@@ -523,7 +529,7 @@ static int run_report_web(struct cli *cli)
 
 #define TOP_OPTIONS                                                                                \
     CLI_SEARCH_OPTIONS,                                                                            \
-        CLI_OPTION("--limit", "COUNT", "Number of rows (default 10; all in a CSV file)")
+        CLI_OPTION("--limit", "COUNT", "Number of rows (default 10; up to 5,000 in a CSV file)")
 
 const struct cli_command report_commands[] = {
     {

@@ -186,6 +186,57 @@ static void check_link(void)
     arena_release(&report.arena);
 }
 
+/* Over 11,000 requests have the path /other, and differ only in their parameter. */
+#define FALSE_FITS_MAX 60U
+
+static uint64_t count_pages(struct report *report, struct walked_host **walked, unsigned number)
+{
+    char text[80];
+    (void)snprintf(text, sizeof text, "http://" HOST "/other/?&amp;n=%u", number);
+    struct search_choice link = {RECORD_KEY_URL, slice_of(text)};
+    const struct search_plan plan = {
+        .terms = {.items = {{.choices = &link, .count = 1}}, .count = 1}};
+    struct link_requests found = {.read_max = FALSE_FITS_MAX, .walked = walked};
+    link_requests_find(report, &plan, &found);
+    CHECK_OK(report->status);
+    CHECK(!found.is_partial);
+    CHECK_U64(found.connections, (REQUESTS + 2) / 3);
+    return found.pages;
+}
+
+static void check_search_by_parameter(void)
+{
+    struct report report = {.store = fixture.store, .end_at_ms = UINT64_MAX};
+    const struct search_plan plan = plan_of("url:http://" HOST "/other?n=2");
+    struct arena sets = {0};
+    struct selection selection = report_selection_begin(&report, &sets, (struct period){0});
+    struct search_match match = search_match_keys(&selection, &plan);
+    search_match_values(&match, false);
+    CHECK(selection_count(&selection, match.doubtful) <= FALSE_FITS_MAX);
+    report_selection_end(&report, &selection);
+    const struct search_count found = search_count(&report, &plan, UINT32_MAX);
+    CHECK(found.is_exact);
+    CHECK_U64(found.count, 1);
+    CHECK_U64(count_pages(&report, NULL, 2), 1);
+    arena_release(&report.arena);
+}
+
+/* A list does not go back to the host's requests, and so does not see those that come after its first link. */
+static void check_list_of_links(void)
+{
+    struct report report = {.store = fixture.store, .end_at_ms = UINT64_MAX};
+    struct walked_host *walked = NULL;
+    for (unsigned i = 2; i < REQUESTS; i += 97) {
+        CHECK_U64(count_pages(&report, &walked, i), !is_tunnel(i) && !opens_link(i));
+    }
+    put_batch(2 * REQUESTS, 3, make_request);
+    CHECK_OK(store_flush(fixture.store));
+    for (unsigned i = 0; i < 3; i++) {
+        CHECK_U64(count_pages(&report, &walked, 2 * REQUESTS + i), 0);
+    }
+    arena_release(&report.arena);
+}
+
 /* The search finds these requests itself, so none is another. */
 static void check_link_or_host(void)
 {
@@ -250,15 +301,18 @@ static void test_requests(void **state)
     CHECK_OK(store_flush(fixture.store));
     check_bytes(REQUESTS);
     check_link();
+    check_search_by_parameter();
     save();
     check_bytes(REQUESTS - SEGMENT_RECORDS);
     check_link();
     check_link_or_host();
+    check_search_by_parameter();
     check_count("result:allowed", REQUESTS - blocked);
     check_count("result:blocked", blocked);
     check_count("class:web not result:allowed not result:blocked", 0);
     CHECK(may_find("domain:" HOST " class:web") && may_find("domain:no.example or user:user39"));
     CHECK(!may_find("domain:no.example") && !may_find("domain:" HOST " class:mail"));
+    check_list_of_links();
     put_batch(REQUESTS, 250, make_with_many_keys);
     CHECK_OK(store_flush(fixture.store));
     for (char name[] = "domain:a.example"; name[strlen("domain:")] <= 'z';

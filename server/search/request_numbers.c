@@ -6,6 +6,11 @@
 #include "request_numbers.h"
 
 #include "base/crc32c.h"
+#include "protocol/link_parameter.h"
+
+/* The size of the Bloom filter, and the bits that one parameter sets in it. */
+#define FILTER_BITS 32U
+#define PARAMETER_BITS 4U
 
 _Static_assert(REQUEST_NUMBER_VISIT < SELECTION_NUMBER_COUNT, "each number is saved");
 
@@ -15,10 +20,33 @@ uint64_t request_numbers_page(const struct link_parts *page)
     return LINK_VISIT_PAGE + hash % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
 }
 
+static uint64_t filter_of(struct slice query)
+{
+    uint64_t filter = 0;
+    while (query.size > 0) {
+        const struct slice pair = link_take_parameter(&query);
+        uint32_t hash = crc32c(0, pair);
+        for (unsigned i = 0; pair.size > 0 && i < PARAMETER_BITS; i++, hash /= FILTER_BITS) {
+            filter |= UINT64_C(1) << hash % FILTER_BITS;
+        }
+    }
+    return filter;
+}
+
+struct page_print request_numbers_print(const struct link_parts *link)
+{
+    return (struct page_print){link->is_site ? 0 : request_numbers_page(link),
+                               filter_of(link->query) * REQUEST_VISIT_END};
+}
+
 static uint64_t visit_of(const struct message_record *record, struct arena *arena)
 {
     const struct link_request request = link_request_of(record, arena);
-    return request.seen == LINK_VISIT_PAGE ? request_numbers_page(&request.page) : request.seen;
+    if (request.seen != LINK_VISIT_PAGE) {
+        return request.seen;
+    }
+    const uint64_t lacking = filter_of(request.page.query) ^ UINT32_MAX;
+    return request_numbers_page(&request.page) + lacking * REQUEST_VISIT_END;
 }
 
 void request_numbers_measure(const struct record_view *record, size_t count, uint64_t *out)
