@@ -263,8 +263,10 @@ struct status handle_report_affected(struct call *call, const struct rpc_affecte
 
 static void run_held(struct job *job)
 {
+    /* Mail that no report counts can be held, too. But the notes are not about web requests. */
+    job->plan.counted = (struct slice){0};
     held_mail(&job->report, &job->plan, &job->view.held);
-    job->plan.hides_requests = true; /* The notes are about mail alone. */
+    job->plan.counted = slice_of(RECORD_CLASS_MAIL);
 }
 
 struct status handle_report_held(struct call *call, const struct rpc_search *in)

@@ -22,7 +22,7 @@ from clusters import BenchError
 
 sys.path += [str(ROOT / "tests"), str(ROOT / "tests/archive")]
 from archived import Archive  # noqa: E402
-from features_site import BAIT, DAY_MS, Site  # noqa: E402
+from features_site import BAIT, DAY_MS, FORM, Site  # noqa: E402
 from opensearch import OpenSearch, installed_home  # noqa: E402
 from processor_time import wait_idle  # noqa: E402
 from standins.graphsim.graphsim import RECOVERABLE  # noqa: E402
@@ -105,6 +105,47 @@ def questions(site: Site, is_archived: bool = False) -> Iterator[Row]:
                   {"kind": kind, "by": "bytes", "direction": "web"})
     yield Row("a search as CSV", count, lambda: site.tool(f"records search from:{SENDER} -o csv").count(SENDER),
               web=lambda: site.download("messages/messages.csv", campaign).count(SENDER))
+
+
+def rotated_files(site: Site) -> Iterator[Row]:
+    def read() -> int:
+        site.tool(f"records import --serial MX8 --timezone UTC {folder}")
+        return site.rpc("report.count", query("to:rota@corp.example"))["count"]
+    folder = site.write_rotated()
+    yield Row("reading a folder of rotated files", site.file_count, read, tries=1)
+
+
+def lists(site: Site) -> Iterator[Row]:
+    def indicators(feature: str, values: list[str], seen_count: int) -> Row:
+        def count(found: list[dict]) -> object:
+            return "not whole" if any(row.get("at_least") for row in found) else sum(
+                row.get("messages", 0) + row.get("requests", 0) for row in found)
+
+        def ask(call: Callable[[str, dict], dict]) -> object:
+            found, params = [], {"text": text}
+            while params["text"]:
+                hits = call("report.indicators", params)
+                found += hits.get("rows", [])
+                params = {"text": hits.get("rest"), "layout": hits.get("layout", 0)}
+            return count(found)
+        text = "\n".join(values)
+        return Row(feature, seen_count, lambda: count(site.tool_json("report indicators -", text)["indicators"]),
+                   lambda: ask(site.rpc), lambda: ask(site.web))
+    now_ms, seen = int(time.time() * 1000), range(1, site.victim_count + 1)
+    month = {"from_ms": now_ms - 30 * DAY_MS, "until_ms": now_ms}
+    yield indicators("indicators, all of them seen", [f"rota{mid}.example" for mid in seen], len(seen))
+    yield indicators("indicators: links on a busy host, half of them seen",
+                     [f"{FORM}{number + more}" for number in seen for more in (0, site.form_count)], len(seen))
+    yield asked(site, "search for a link on a busy host", 1, length("records"), f"records search url:{FORM}7",
+                "records.search", query(f"url:{FORM}7"))
+    yield asked(site, "top web users with `result:allowed`", site.form_count,
+                lambda top: next(row["messages"] for row in top["values"] if "filler" in row["value"]),
+                "report web user result:allowed --since 30d", "report.top",
+                {**month, "kind": "user", "direction": "web", "search": query("result:allowed")})
+    senders = {**month, "kind": "sender", "search": query("to:rota@corp.example"), "limit": 5000}
+    yield Row("a top list as CSV", site.file_count,
+              lambda: site.tool("report top sender to:rota@corp.example --since 30d -o csv").count("s@rota"),
+              web=lambda: site.download("report/top.csv", senders).count("s@rota"))
 
 
 def asked(site: Site, feature: str, expected: object, read: Callable[[dict], object], command: str, method: str,
@@ -198,11 +239,14 @@ def upkeep(site: Site, ports: list[int]) -> Iterator[Row]:
 def rows(site: Site, ports: list[int]) -> Iterator[Row]:
     """Each row is measured before the next is made."""
     yield Row("reading the logs", None, site.import_site, tries=1)
+    yield from rotated_files(site)
+    site.plant_forms()
     site.plant_campaign()
     site.plant_mailings()
     site.plant_lookalikes()
     yield Row("background work after that", None, lambda: wait_idle(site.node.process.pid), tries=1)
     yield from questions(site)
+    yield from lists(site)
     yield from investigation(site)
     yield from containment(site)
     yield from upkeep(site, ports)

@@ -26,6 +26,7 @@ from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, lines, req
 from testenv.wait import check
 
 BAIT = "Confirm your pay"
+FORM = "https://forms.example/d?id="
 NAMED = "MID {mid} Message-ID '<{mid}@evil.example>'\n"
 DAY_MS = 86_400_000
 DEADLINE = {"deadline_ms": 65_000}
@@ -61,6 +62,7 @@ class Site:
         self.browser = page.begin(world, self.node)
         self.pids = self.node.process.pid, world.processes[-1].pid
         self.script = page.new_script(self.node, self.browser.address, "bench", "admin")
+        self.form_count, self.file_count = mail_count // 2, mail_count // 20
         self.partners = [self.invent_word() for _ in range(self.few_count)]
 
     def invent_word(self) -> str:
@@ -126,6 +128,21 @@ class Site:
             arrivals.append(stamped(START_S + mid, arrival))
             deliveries.append(stamped(START_S + 7200, [f"Message done DCID 1 MID {mid} to RID {list(range(60))}", end]))
         self.read("MX2", arrivals + deliveries)
+
+    def plant_forms(self) -> None:
+        """Each link to a busy host is requested once. They differ only in a parameter."""
+        self.read("FORMS", [request(f"{FORM}{number}", "filler", START_S + number)
+                            for number in range(self.form_count)])
+
+    def write_rotated(self) -> pathlib.Path:
+        """A folder in which each file has one message, from a domain of its own."""
+        folder = self.folder / "rotated"
+        folder.mkdir()
+        for mid in range(1, self.file_count + 1):
+            name = time.strftime("mail.@%Y%m%dT%H%M%S.s", time.gmtime(START_S + mid))
+            (folder / name).write_text(stamped(START_S + mid, lines(
+                mid, "rota", DELIVERED, f"s@rota{mid}.example", "https://rota.example/", "Rota")))
+        return folder
 
     def plant_lookalikes(self) -> None:
         """Each partner is imitated under another ending."""
