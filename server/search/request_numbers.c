@@ -20,15 +20,27 @@ uint64_t request_numbers_page(const struct link_parts *page)
     return LINK_VISIT_PAGE + hash % (REQUEST_VISIT_END - LINK_VISIT_PAGE);
 }
 
+/* Each parameter has as many bits as any other: one with fewer would fit many. */
+static uint64_t bits_of(struct slice parameter)
+{
+    uint64_t bits = 0;
+    uint32_t hash = crc32c(0, parameter);
+    for (unsigned i = 0; i < PARAMETER_BITS; i++, hash /= FILTER_BITS) {
+        uint32_t place = hash % FILTER_BITS;
+        while ((bits >> place & 1U) != 0) {
+            place = (place + 1) % FILTER_BITS;
+        }
+        bits |= UINT64_C(1) << place;
+    }
+    return bits;
+}
+
 static uint64_t filter_of(struct slice query)
 {
     uint64_t filter = 0;
     while (query.size > 0) {
-        const struct slice pair = link_take_parameter(&query);
-        uint32_t hash = crc32c(0, pair);
-        for (unsigned i = 0; pair.size > 0 && i < PARAMETER_BITS; i++, hash /= FILTER_BITS) {
-            filter |= UINT64_C(1) << hash % FILTER_BITS;
-        }
+        const struct slice parameter = link_take_parameter(&query);
+        filter |= parameter.size > 0 ? bits_of(parameter) : 0;
     }
     return filter;
 }
