@@ -352,11 +352,17 @@ struct top_row {
     struct slice size;
 };
 
-static struct top_row make_top_row(struct cli *cli, struct rpc_top_value value)
+static struct top_row make_top_row(struct cli *cli, const struct rpc_top_query *query,
+                                   struct rpc_top_value value)
 {
     struct top_row row = {.value = value};
     char part[OUTPUT_TEXT_SIZE];
     char total[OUTPUT_TEXT_SIZE];
+    if (key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_DISPOSITION) &&
+        slice_is(query->direction, RECORD_DIRECTION_WEB)) {
+        const struct message_record request = {.direction = query->direction};
+        row.value.value = result_outcome_of(&request, value.value);
+    }
     row.size = record_text(cli, "%s", output_size(value.bytes, part));
     if (value.total != 0) {
         row.share = record_text(cli, "%s of %s, %.*s %%", output_count(value.messages, part),
@@ -389,14 +395,9 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
                                                          key == key_row_get(RECORD_KEY_CATEGORY));
     bool has_names = false;
     for (size_t i = 0; i < top->values.count; i++) {
-        rows[i] = make_top_row(cli, values[i]);
+        rows[i] = make_top_row(cli, query, values[i]);
         if (names_replace && values[i].label.size > 0) {
             rows[i].value.value = values[i].label;
-        }
-        if (key == key_row_get(RECORD_KEY_DISPOSITION) &&
-            slice_is(query->direction, RECORD_DIRECTION_WEB)) {
-            const struct message_record request = {.direction = query->direction};
-            rows[i].value.value = result_outcome_of(&request, values[i].value);
         }
         has_names |= !names_replace && values[i].label.size > 0;
     }
