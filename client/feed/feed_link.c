@@ -440,13 +440,27 @@ static void count_refusal(struct feed_link *link, const struct message_record *r
     }
 }
 
+/* Records that a later one includes share its fate, and the answer tells only that of the batch. */
+static void count_included(struct feed_link *link, const struct feed_batch *batch,
+                           uint64_t accepted_before)
+{
+    if (link->accepted > accepted_before) {
+        link->accepted += batch->included;
+    } else {
+        link->duplicates += batch->included;
+    }
+}
+
 struct status feed_link_submit(struct feed_link *link, const struct feed_batch *batch)
 {
     if (batch->count == 0) {
         return OK;
     }
+    const uint64_t accepted_before = link->accepted;
     struct status status = try_until_safe(link, batch, 0, batch->count);
-    link->duplicates += failed(status) ? 0 : batch->included;
+    if (!failed(status)) {
+        count_included(link, batch, accepted_before);
+    }
     if (status.code != STATUS_INVALID) {
         return status;
     }
@@ -461,6 +475,6 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
             return status;
         }
     }
-    link->duplicates += batch->included;
+    count_included(link, batch, accepted_before);
     return OK;
 }

@@ -14,11 +14,15 @@
 #include "protocol/record_result.h"
 #include "protocol/record_route.h"
 #include "protocol/record_tls.h"
+#include "protocol/roster.h"
 
 struct steps {
     const struct rpc_record *row;
     struct arena *arena;
     union list_of_rpc_step list;
+    /* Those of the row, or their summary. */
+    union list_of_message_outcome history;
+    union list_of_message_outcome outcomes;
 };
 
 /* "451 4.7.1 Greylisted". An answer of another form stays as it was logged. */
@@ -34,11 +38,11 @@ static struct slice server_answer(struct slice logged, struct arena *arena)
     return slice_of(answer);
 }
 
-/* The list stays in the order of time, and what happened at once in the order of adding. */
+/* The list stays in the order of time, and what happened at once in the order of adding. Steps without a time are last. */
 static void add_step(struct steps *steps, struct rpc_step step)
 {
     size_t i = steps->list.count++;
-    for (; i > 0 && steps->list.items[i - 1].at_ms > step.at_ms; i--) {
+    for (; i > 0 && steps->list.items[i - 1].at_ms - 1 > step.at_ms - 1; i--) {
         steps->list.items[i] = steps->list.items[i - 1];
     }
     steps->list.items[i] = step;
@@ -103,7 +107,9 @@ static union codec_texts list_tls(struct steps *steps, const struct message_outc
 static void add_outcome(struct steps *steps, const struct message_outcome *outcome, bool is_last)
 {
     const struct message_record *record = &steps->row->record;
-    struct rpc_step step = {.at_ms = outcome->at_ms != 0 ? outcome->at_ms : record->last_ms,
+    const bool is_undated = record->roster.size > 0 && outcome->at_ms == 0;
+    struct rpc_step step = {.at_ms = outcome->at_ms != 0 || is_undated ? outcome->at_ms
+                                                                       : record->last_ms,
                             .what = result_outcome_of(record, outcome->disposition),
                             .who = outcome->recipient,
                             .peer = outcome->host,
@@ -111,7 +117,8 @@ static void add_outcome(struct steps *steps, const struct message_outcome *outco
     if (message_outcome_repeats_action(record, outcome)) {
         return;
     }
-    if (message_disposition_is(outcome->disposition, MESSAGE_DELIVERED) && record->mid != 0) {
+    if (message_disposition_is(outcome->disposition, MESSAGE_DELIVERED) && record->mid != 0 &&
+        !is_undated) {
         step.tls = list_tls(steps, outcome);
     }
     if (outcome->response.size == 0 ||
@@ -192,8 +199,8 @@ static void add_quarantine_events(struct steps *steps)
     const struct message_record *record = &steps->row->record;
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
         const struct quarantine_event *event = &record->quarantine_events.items[i];
-        if (!confirms_action(record, event) && !tells_event(&steps->row->history, event) &&
-            !tells_event(&record->outcomes, event)) {
+        if (!confirms_action(record, event) && !tells_event(&steps->history, event) &&
+            !tells_event(&steps->outcomes, event)) {
             add_step(steps, (struct rpc_step){.at_ms = event->at_ms,
                                               .what = event->action,
                                               .response = event->text});
@@ -255,6 +262,109 @@ static void add_relations(struct steps *steps)
     }
 }
 
+/* ---- Large mailings ---- */
+
+/* A delay, a bounce, a rejection or a late delivery that is this recipient's own. */
+static bool has_news(const struct message_record *record, const struct message_outcome *outcome)
+{
+    switch (disposition_of_name(outcome->disposition)) {
+    case MESSAGE_PENDING:
+    case MESSAGE_FINISHED:
+    case MESSAGE_BOUNCED:
+    case MESSAGE_REJECTED:
+        return outcome->response.size > 0 &&
+               !slice_equal(outcome->response, record->overall.response);
+    default: return roster_outcome_is_late(record, outcome);
+    }
+}
+
+static bool has_past(const struct steps *steps, const struct message_outcome *outcome)
+{
+    bool has = false;
+    for (size_t i = 0; !has && i < steps->history.count; i++) {
+        has = steps->history.items[i].rid == outcome->rid &&
+              slice_equal(steps->history.items[i].recipient, outcome->recipient);
+    }
+    return has;
+}
+
+/* Recipients with one result. The outcome has only what is true of them all. */
+struct crowd {
+    struct message_outcome outcome;
+    size_t count;
+};
+
+static void join_crowd(struct crowd *crowd, const struct message_outcome *outcome)
+{
+    struct message_outcome *all = &crowd->outcome;
+    if (crowd->count++ == 0) {
+        *all = *outcome;
+    } else if (all->at_ms != outcome->at_ms || !slice_equal(all->response, outcome->response) ||
+               !slice_equal(all->host, outcome->host)) {
+        *all =
+            (struct message_outcome){.recipient = all->recipient, .disposition = all->disposition};
+    }
+}
+
+/* Recipients with news keep their outcomes. Of the others there is one for each result, which counts them. */
+static void summarise_outcomes(struct steps *steps)
+{
+    const struct message_record *record = &steps->row->record;
+    struct crowd crowds[MESSAGE_DISPOSITION_COUNT] = {0};
+    union list_of_message_outcome *kept = &steps->outcomes;
+    const size_t most = (size_t)2 * MESSAGE_OUTCOMES_MAX;
+    *kept = (union list_of_message_outcome){
+        .items = arena_alloc(steps->arena, most + MESSAGE_DISPOSITION_COUNT, sizeof *kept->items)};
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        struct message_outcome one = record->outcomes.items[i];
+        if (message_outcome_repeats_action(record, &one)) {
+            continue;
+        }
+        one.at_ms = roster_outcome_is_dated(&one) ? one.at_ms : 0;
+        if (kept->count < most && (has_news(record, &one) || has_past(steps, &one))) {
+            kept->items[kept->count++] = one;
+        } else {
+            join_crowd(&crowds[disposition_of_name(one.disposition)], &one);
+        }
+    }
+    for (struct crowd *crowd = crowds; crowd < crowds + MESSAGE_DISPOSITION_COUNT; crowd++) {
+        if (crowd->count > 1) {
+            char who[MESSAGE_ADDRESS_SIZE_MAX + 32];
+            (void)snprintf(who, sizeof who, "%.*s and %zu more",
+                           SLICE_ARG(slice_cut(crowd->outcome.recipient, MESSAGE_ADDRESS_SIZE_MAX)),
+                           crowd->count - 1);
+            crowd->outcome.recipient = arena_copy(steps->arena, slice_of(who));
+        }
+        if (crowd->count > 0) {
+            kept->items[kept->count++] = crowd->outcome;
+        }
+    }
+}
+
+/* The history has an earlier hold only for some of those who were held, so its step names nobody. */
+static void summarise(struct steps *steps)
+{
+    const union list_of_message_outcome all = steps->row->history;
+    union list_of_message_outcome *kept = &steps->history;
+    *kept = (union list_of_message_outcome){
+        .items = arena_alloc(steps->arena, all.count, sizeof *all.items)};
+    for (size_t i = 0; i < all.count; i++) {
+        if (has_news(&steps->row->record, &all.items[i])) {
+            kept->items[kept->count++] = all.items[i];
+        }
+    }
+    summarise_outcomes(steps);
+    for (const struct message_outcome *one = all.items; one < all.items + all.count; one++) {
+        const struct quarantine_event event = {
+            .at_ms = one->at_ms, .action = one->disposition, .text = one->response};
+        if (roster_outcome_is_dated(one) && !tells_event(kept, &event) &&
+            !tells_event(&steps->outcomes, &event)) {
+            kept->items[kept->count] = *one;
+            kept->items[kept->count++].recipient = (struct slice){0};
+        }
+    }
+}
+
 union list_of_rpc_step message_steps(const struct rpc_record *row, struct arena *arena)
 {
     const struct message_record *record = &row->record;
@@ -264,17 +374,22 @@ union list_of_rpc_step message_steps(const struct rpc_record *row, struct arena 
                         row->history.count + row->moves.count;
     struct steps steps = {.row = row,
                           .arena = arena,
+                          .history = row->history,
+                          .outcomes = record->outcomes,
                           .list.items = arena_alloc(arena, most, sizeof(struct rpc_step))};
+    if (record->roster.size > 0) {
+        summarise(&steps);
+    }
     add_arrival(&steps);
     add_quarantine_events(&steps);
     add_actions(&steps);
     add_relations(&steps);
     add_recipients(&steps);
-    for (size_t i = 0; i < row->history.count; i++) {
-        add_outcome(&steps, &row->history.items[i], false);
+    for (size_t i = 0; i < steps.history.count; i++) {
+        add_outcome(&steps, &steps.history.items[i], false);
     }
-    for (size_t i = 0; i < record->outcomes.count; i++) {
-        add_outcome(&steps, &record->outcomes.items[i], true);
+    for (size_t i = 0; i < steps.outcomes.count; i++) {
+        add_outcome(&steps, &steps.outcomes.items[i], true);
     }
     if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
         add_step(&steps,

@@ -13,6 +13,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_removals.h"
 #include "protocol/record_route.h"
+#include "protocol/roster.h"
 
 #define HOLD_MS (DELIVERY_HOLD_DAYS * DAY_MS)
 
@@ -292,7 +293,7 @@ static void date_unlisted(union delivery_list list, const struct message_record 
     for (size_t i = 0; ends_otherwise && listed_ms != 0 && i < list.count; i++) {
         struct delivery *one = &list.items[i];
         if (delivery_has_arrived(one) && one->at_ms == record->last_ms &&
-            one->outcome.response.size + one->outcome.host.size == 0) {
+            !roster_outcome_is_dated(&one->outcome)) {
             one->at_ms = listed_ms;
         }
     }

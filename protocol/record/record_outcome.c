@@ -18,6 +18,7 @@
 #include "base/number.h"
 #include "protocol/record_action.h"
 #include "protocol/record_route.h"
+#include "protocol/roster.h"
 
 /* By enum message_disposition. `weight` decides between two final outcomes of one recipient, or two
  * of the same second; `attention` between recipients. */
@@ -384,8 +385,7 @@ static size_t find_last_delivery(const struct message_record *record)
     const struct message_outcome *all = record->outcomes.items;
     size_t last = SIZE_MAX;
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        const bool is_dated =
-            record->roster.size == 0 || all[i].response.size + all[i].host.size > 0;
+        const bool is_dated = record->roster.size == 0 || roster_outcome_is_dated(&all[i]);
         if (is_dated && disposition_of(&all[i]) == MESSAGE_DELIVERED &&
             (last == SIZE_MAX || all[i].at_ms > all[last].at_ms)) {
             last = i;

@@ -12,6 +12,7 @@
 #include "base/number.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_result.h"
 #include "record_derived.h"
 
 /* Of two accounts of a recipient, the later row holds. A CEF line says "delivered" of all alike, so a
@@ -390,6 +391,14 @@ bool roster_update(struct slice whole, struct slice changes, struct arena *arena
 }
 
 /* ---- Outcomes ---- */
+
+bool roster_outcome_is_late(const struct message_record *record,
+                            const struct message_outcome *outcome)
+{
+    return message_disposition_is(outcome->disposition, MESSAGE_DELIVERED) &&
+           roster_outcome_is_dated(outcome) &&
+           !record_result_times_agree(record->start_ms, outcome->at_ms);
+}
 
 /* NULL if the roster has none for this outcome. */
 static struct entry *find_entry(const struct entries *all, const struct message_outcome *outcome)

@@ -5,6 +5,7 @@
  */
 #include "email_danger.h"
 
+#include "archive/archive_document.h"
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
@@ -205,6 +206,14 @@ static struct status judge_siblings(struct reading *reading, const struct messag
     return status;
 }
 
+/* Whether the archive has failed, and may have parts of an email of this time. */
+static bool lacks_archive(const struct archive_reach *reach, uint64_t arrival_ms)
+{
+    const struct period since = {.from_ms = number_minus(arrival_ms, ARCHIVE_START_SPREAD_MS),
+                                 .until_ms = UINT64_MAX};
+    return archive_reach_lacks(reach, ARCHIVE_MAIL, since) && failed(reach->status);
+}
+
 /* The first MID is one step back. A record of an earlier level knows only the MID before it. */
 struct status email_danger_read(struct store *store, struct archive_reach *reach,
                                 const struct message_record *held, struct danger *out)
@@ -236,6 +245,8 @@ struct status email_danger_read(struct store *store, struct archive_reach *reach
     if (!failed(status)) {
         status = judge_siblings(&reading, &family);
     }
+    reading.danger.is_unchecked |= lacks_archive(
+        reach, number_min(message_arrival_ms(held), message_arrival_ms(&first->whole)));
     *out = reading.danger;
     arena_release(&family.arena);
     arena_release(&reading.arena);

@@ -752,6 +752,26 @@ static struct status read_route(struct store *store, struct codec_list revisions
     return status;
 }
 
+/* The newest revisions may begin with interim records, or with the change itself. Then a whole one must come first, or
+ * earlier deliveries would seem new. */
+static struct status add_base(struct store *store, struct story_query query,
+                              const struct change *change, struct codec_list *revisions)
+{
+    const struct record_view *views = revisions->items;
+    struct codec_list found = {0};
+    query.below = views->revision;
+    query.skips_interim = true;
+    const struct status status = store_story(store, change->scratch, &query, 1, &found);
+    const struct record_view *base = found.items;
+    if (!failed(status) && found.count > 0 && base->sequence < change->view->sequence) {
+        struct record_view *all = arena_alloc(change->scratch, revisions->count + 1, sizeof *all);
+        all[0] = *base;
+        memcpy(&all[1], views, revisions->count * sizeof *all);
+        *revisions = (struct codec_list){all, revisions->count + 1};
+    }
+    return status;
+}
+
 /* A record with a roster is larger. So many revisions before it tell whether the last of them includes the others. */
 #define LARGE_BODY_SIZE 2048U
 #define PROBED_COUNT 3U
@@ -774,8 +794,12 @@ static struct status read_revisions(struct store *store, const struct story_quer
         status = message_revisions_skip(store, change->scratch, PROBED_COUNT - 1, &before);
         rest.after_sequence = before.count == 1 && last < change->view->sequence ? last - 1 : 0;
     }
-    return failed(status) ? status
-                          : store_story(store, change->scratch, &rest, STORY_REVISIONS_MAX, out);
+    if (!failed(status)) {
+        status = store_story(store, change->scratch, &rest, STORY_REVISIONS_MAX, out);
+    }
+    return failed(status) || out->count < STORY_REVISIONS_MAX
+               ? status
+               : add_base(store, *query, change, out);
 }
 
 /* An appliance may have used the MID for several messages. */

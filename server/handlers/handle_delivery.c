@@ -139,6 +139,7 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->code, other->code) && slice_equal(one->reason, other->reason) &&
            one->stripped == other->stripped && one->action.at_ms == other->action.at_ms &&
+           (one->at_ms == 0) == (other->at_ms == 0) &&
            record_result_times_agree(one->at_ms, other->at_ms);
 }
 

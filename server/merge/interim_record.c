@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "protocol/record_email.h"
+#include "protocol/record_removals.h"
 #include "protocol/roster.h"
 #include "store/store.h"
 
@@ -45,16 +46,49 @@ static bool have_same_keys(const struct message_record *previous,
     return have;
 }
 
-/* Add the keys of the recipients who have a new state or a new answer. */
+/* A verdict is news for every recipient. */
+static bool have_same_verdicts(const struct message_record *previous,
+                               const struct message_record *merged)
+{
+    bool have = true;
+    for (size_t i = 0; have && i < merged->verdicts.count; i++) {
+        have = slices_have(previous->verdicts.items, previous->verdicts.count,
+                           merged->verdicts.items[i]);
+    }
+    return have;
+}
+
+/* It may be of the same second as the last line before it. */
+static bool is_new_answer(const struct message_record *previous,
+                          const struct message_outcome *outcome)
+{
+    bool is = outcome->at_ms >= previous->last_ms && outcome->response.size > 0;
+    for (size_t i = 0; is && i < previous->outcomes.count; i++) {
+        const struct message_outcome *known = &previous->outcomes.items[i];
+        is = known->rid != outcome->rid || known->at_ms != outcome->at_ms ||
+             !slice_equal(known->response, outcome->response);
+    }
+    return is;
+}
+
+/* Add the keys of the recipients who have a new state, answer or removal. */
 static void add_news(const struct message_record *previous, const struct message_record *merged,
                      uint64_t level, struct arena *arena, struct record_key_list *keys)
 {
-    const union list_of_message_outcome listed = merged->outcomes;
+    const bool has_removal = !slice_equal(merged->removals, previous->removals);
+    struct message_record whole = *merged;
+    if (has_removal) {
+        roster_expand(&whole, arena);
+    }
+    const union list_of_message_outcome listed = whole.outcomes;
     struct message_record news = {.roster = roster_changes(merged->roster, previous->roster, arena),
                                   .outcomes.items =
                                       arena_alloc(arena, listed.count, sizeof *listed.items)};
     for (size_t i = 0; i < listed.count; i++) {
-        if (listed.items[i].at_ms > previous->last_ms && listed.items[i].response.size > 0) {
+        const struct slice address = listed.items[i].recipient;
+        if (is_new_answer(previous, &listed.items[i]) ||
+            (has_removal && removals_have(merged->removals, address) &&
+             !removals_have(previous->removals, address))) {
             news.outcomes.items[news.outcomes.count++] = listed.items[i];
         }
     }
@@ -77,7 +111,8 @@ bool interim_record_make(const struct interim_basis *basis, const struct message
     if (level < STORE_INTERIM_LEVEL || basis->roster.size == 0 ||
         basis->weight >= STORE_INTERIM_MAX || previous->supplement ||
         previous->start_ms != merged->start_ms ||
-        message_arrival_ms(previous) != message_arrival_ms(merged)) {
+        message_arrival_ms(previous) != message_arrival_ms(merged) ||
+        !have_same_verdicts(previous, merged)) {
         return false;
     }
     out->body = *merged;

@@ -28,6 +28,15 @@ static bool has_outcome(union list_of_message_outcome list, const struct message
     return false;
 }
 
+/* A large mailing lists other recipients from one revision to the next, although nothing has happened to them. */
+static bool is_no_event(const struct message_record *mailing, const struct message_outcome *outcome)
+{
+    return message_disposition_is(outcome->disposition, MESSAGE_DELIVERED)
+               ? !roster_outcome_is_late(mailing, outcome)
+               : !roster_outcome_is_dated(outcome) &&
+                     !message_disposition_is(outcome->disposition, MESSAGE_QUARANTINED);
+}
+
 /* Add the outcomes that `later` has replaced to the history, except a bare "pending" and what was only presumed. */
 static void add_history(const struct message_record *earlier, const struct message_record *later,
                         struct arena *arena, union list_of_message_outcome *history)
@@ -38,7 +47,8 @@ static void add_history(const struct message_record *earlier, const struct messa
             (outcome->response.size == 0 &&
              disposition_of_name(outcome->disposition) == MESSAGE_PENDING) ||
             message_outcome_is_presumed(outcome) || message_outcome_is_handed_on(later, outcome) ||
-            (later->roster.size > 0 && has_outcome(*history, outcome, 0))) {
+            (later->roster.size > 0 &&
+             (is_no_event(later, outcome) || has_outcome(*history, outcome, 0)))) {
             continue;
         }
         if (history->items == NULL) {
@@ -46,6 +56,32 @@ static void add_history(const struct message_record *earlier, const struct messa
         }
         history->items[history->count++] = *outcome;
     }
+}
+
+/* A late delivery leaves a large mailing's list when a later one comes. It is still that recipient's last outcome. */
+static void restore_deliveries(struct message_story *story)
+{
+    const union list_of_message_outcome all = story->whole.outcomes;
+    size_t kept = 0;
+    for (size_t i = 0; i < story->history.count; i++) {
+        const struct message_outcome past = story->history.items[i];
+        size_t at = story->whole.roster.size > 0 && roster_outcome_is_late(&story->whole, &past)
+                        ? 0
+                        : all.count;
+        while (at < all.count && !(all.items[at].rid == past.rid &&
+                                   slice_equal(all.items[at].disposition, past.disposition))) {
+            at++;
+        }
+        if (at == all.count) {
+            story->history.items[kept++] = past;
+        } else if (!roster_outcome_is_dated(&all.items[at])) {
+            const struct slice recipient = all.items[at].recipient;
+            all.items[at] = past;
+            all.items[at].recipient = recipient;
+        }
+    }
+    story->whole.cut |= kept < story->history.count;
+    story->history.count = kept;
 }
 
 static struct status decode_all(const struct codec_list *revisions, struct arena *arena,
@@ -66,16 +102,16 @@ static struct status decode_all(const struct codec_list *revisions, struct arena
  * those are. For any other record of the message this only does early what merging would. */
 static void complete_rosters(struct message_record *records, size_t count, struct arena *arena)
 {
-    const struct message_record *whole = NULL;
     for (struct message_record *record = records; record < records + count; record++) {
-        if (record->roster.size == 0) {
-            continue;
+        /* Another message with the MID may lie between the two. */
+        size_t at = record->roster.size > 0 ? (size_t)(record - records) : 0;
+        while (at > 0 &&
+               (records[at - 1].roster.size == 0 || records[at - 1].start_ms != record->start_ms)) {
+            at--;
         }
-        if (whole != NULL && whole->start_ms == record->start_ms &&
-            record->roster.size <= whole->roster.size / 2) {
-            (void)roster_update(whole->roster, record->roster, arena, &record->roster);
+        if (at > 0 && record->roster.size <= records[at - 1].roster.size / 2) {
+            (void)roster_update(records[at - 1].roster, record->roster, arena, &record->roster);
         }
-        whole = record;
     }
 }
 
@@ -237,6 +273,7 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
          first += stories[i++].revision_count) {
         find_place(&stories[i], &views[first], &records[first]);
         roster_expand(&stories[i].whole, arena);
+        restore_deliveries(&stories[i]);
     }
     return status;
 }

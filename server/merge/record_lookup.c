@@ -189,6 +189,10 @@ static void note_basis(struct record_lookup *lookup, const struct message_record
     struct message_record *kept = new_record(lookup);
     *kept = *part;
     *basis = place.basis;
+    /* Another message with the MID lies between, and has the current record. */
+    if (found->earlier_revision != 0) {
+        basis->roster = (struct slice){0};
+    }
     basis->previous = kept;
     basis->is_unapplied = place.batch != NULL;
     /* A batch in flight may be freed before this one. */
@@ -417,8 +421,9 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
             /* A delivery that was kept apart from its held message joins it through the release. */
             const bool may_join = !part.started && part.quarantine_events.count == 0 &&
                                   before->quarantine_events.count > 0;
-            const bool includes_earlier =
-                found->merged != before && !part.supplement && !walk.fits && !may_join;
+            const bool includes_earlier = found->merged != before && !part.supplement &&
+                                          !walk.fits && !may_join &&
+                                          (walk.interim == 0 || walk.base_roster.size > 0);
             walk.query.after_sequence = includes_earlier ? walk.sequence : 0;
         }
         status = revision_walk_next(&walk, &part);

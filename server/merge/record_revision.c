@@ -237,11 +237,9 @@ struct status record_revision_of_late(struct revision_reader *reader,
 
 static struct status screen(struct revision_reader *reader, struct record_view *view)
 {
-    const struct story_query query = {
-        .kind = view->kind, .serial = view->serial, .id = view->id, .below = view->revision};
     struct message_record record;
     struct message_record earlier;
-    struct record_view before;
+    struct revision_walk walk;
     bool has_news = false;
     bool has_other_news = true;
     if (view->kind != RECORD_MESSAGE || view->fate != RECORD_PENDING ||
@@ -250,11 +248,9 @@ static struct status screen(struct revision_reader *reader, struct record_view *
         record.lookalikes.count == 0) {
         return OK;
     }
-    struct status status = store_earlier(reader->store, reader->arena, &query, &before);
-    if (!failed(status)) {
-        status =
-            codec_decode(&message_record_codec, CODEC_SHORT, before.body, reader->arena, &earlier);
-    }
+    revision_walk_init(&walk, reader, &record, 1);
+    walk.query.below = view->revision;
+    struct status status = revision_walk_next(&walk, &earlier);
     if (!failed(status)) {
         record.revision = earlier.revision;
         status = compare(reader, &earlier, &record, &has_news);
@@ -274,8 +270,9 @@ struct status record_revision_screen(struct store *store, struct codec_list *rec
     struct status status = OK;
     for (size_t i = 0; i < records->count && !failed(status); i++) {
         struct arena scratch = {0};
-        status = screen(&(struct revision_reader){.store = store, .arena = &scratch},
-                        (struct record_view *)records->items + i);
+        status = screen(
+            &(struct revision_reader){.store = store, .arena = &scratch, .read_size_max = SIZE_MAX},
+            (struct record_view *)records->items + i);
         arena_release(&scratch);
     }
     return status;

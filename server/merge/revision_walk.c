@@ -30,28 +30,33 @@ void revision_walk_init(struct revision_walk *walk, struct revision_reader *read
                                        .time_ms = record->start_ms};
 }
 
-/* Only late parts can have come between an interim record and its base. */
-static struct status read_base(struct revision_walk *walk)
+/* Late parts, and other messages with the MID, can have come between an interim record and its base. */
+static struct status read_base(struct revision_walk *walk, uint64_t start_ms)
 {
     struct revision_reader *reader = walk->reader;
     const struct record_query late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
     struct story_query query = walk->query;
-    struct record_view view = {.revision = query.below, .fits = true};
+    struct record_view view = {.revision = query.below};
     struct message_record base = {0};
     struct status status = OK;
     query.after_sequence = 0;
     query.fits = &late;
     query.skips_interim = true;
-    while (!failed(status) && view.fits && view.revision > 0) {
+    bool is_found = false;
+    for (size_t i = 0; !failed(status) && !is_found && view.revision > 0 && i < MESSAGE_PARTS_MAX;
+         i++) {
         query.below = view.revision;
         status = store_earlier(reader->store, reader->arena, &query, &view);
         reader->read_size += failed(status) ? 0 : view.body.size;
-    }
-    if (!failed(status)) {
-        status = codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, &base);
+        if (!failed(status) && !view.fits) {
+            status =
+                codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, &base);
+            is_found = !failed(status) && base.start_ms == start_ms && base.roster.size > 0;
+        }
     }
     walk->base_revision = view.revision;
-    walk->base_roster = base.roster;
+    walk->base_start_ms = start_ms;
+    walk->base_roster = is_found ? base.roster : (struct slice){0};
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
@@ -59,11 +64,13 @@ static struct status complete_roster(struct revision_walk *walk, struct message_
 {
     if (walk->interim == 0) {
         walk->base_revision = walk->query.below;
+        walk->base_start_ms = record->start_ms;
         walk->base_roster = record->roster;
         return OK;
     }
-    const bool has_base = walk->base_revision != 0 && walk->base_revision < walk->query.below;
-    const struct status status = has_base ? OK : read_base(walk);
+    const bool has_base = walk->base_revision != 0 && walk->base_revision < walk->query.below &&
+                          walk->base_start_ms == record->start_ms;
+    const struct status status = has_base ? OK : read_base(walk, record->start_ms);
     if (!roster_update(walk->base_roster, record->roster, walk->reader->arena, &record->roster)) {
         walk->base_roster = (struct slice){0};
     }

@@ -37,6 +37,8 @@ struct revision_walk {
     uint8_t interim;
     /* The revision that has the whole roster: the same, unless that is an interim record (interim_record.h). */
     uint64_t base_revision;
+    uint64_t base_start_ms;
+    /* Empty if the base is not found. The record then has only a part of its roster. */
     struct slice base_roster;
 };
 

@@ -5,10 +5,12 @@
  */
 #include "message_copies.h"
 
+#include <search.h>
 #include <string.h>
 
 #include "archive/archive_query.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "merge/message_inherit.h"
 #include "merge/message_successors.h"
 #include "protocol/record_email.h"
@@ -110,7 +112,22 @@ struct gathering {
     size_t count_max;
     struct message_family *family;
     size_t capacity;
+    /* The members, as a tree of tsearch(). */
+    void *known;
 };
+
+static int compare_names(const void *left, const void *right)
+{
+    const struct message_record *l = &((const struct message_story *)left)->whole;
+    const struct message_record *r = &((const struct message_story *)right)->whole;
+    return l->mid != r->mid ? number_compare(l->mid, r->mid) : slice_compare(l->serial, r->serial);
+}
+
+/* The tree does not own the members. */
+static void keep_member(void *story)
+{
+    (void)story;
+}
 
 static void *enlarge(const struct gathering *gathering, const void *items, size_t size)
 {
@@ -124,12 +141,10 @@ static void add_member(struct gathering *gathering, size_t origin,
                        const struct message_story *story)
 {
     struct message_family *family = gathering->family;
-    bool is_new = story != NULL;
-    for (size_t i = 0; is_new && i < family->count; i++) {
-        is_new = family->members[i]->whole.mid != story->whole.mid ||
-                 !slice_equal(family->members[i]->whole.serial, story->whole.serial);
-    }
-    if (!is_new || family->count == gathering->count_max) {
+    const bool is_new = story != NULL && tfind(story, &gathering->known, compare_names) == NULL;
+    /* The first member is needed even if the tree gets no memory. */
+    if (!is_new || family->count == gathering->count_max ||
+        (tsearch(story, &gathering->known, compare_names) == NULL && family->count > 0)) {
         family->lacks_copies[origin] |= is_new;
         return;
     }
@@ -161,32 +176,45 @@ static struct status add_documents(struct gathering *gathering, size_t index,
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_story *copy = arena_alloc(arena, 1, sizeof *copy);
         status = archive_hit_story((const struct archive_hit *)page.items + i, arena, copy);
-        if (!failed(status) && slice_equal(copy->whole.serial, original->serial) &&
-            message_is_made_from(&copy->whole, original)) {
+        if (!failed(status) &&
+            ((slice_equal(copy->whole.serial, original->serial) &&
+              message_is_made_from(&copy->whole, original)) ||
+             message_find_route(&copy->whole, MESSAGE_HANDED_BY, original) != NULL)) {
             add_member(gathering, index, copy);
         }
     }
     return status;
 }
 
-/* The copies that a full list lacks, and that only the archive has. It is not asked for further hand-overs. */
+/* The documents that message_successors_find() would look at. */
+static json_t *query_successors(const struct message_record *original)
+{
+    char id[RECORD_ID_SIZE];
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice message_id;
+    json_t *keys = json_pack(
+        "[o]", archive_query_key(RECORD_KEY_ORIGIN, slice_of(message_record_id(original, id))));
+    if (message_count_relations(original, MESSAGE_HANDED_TO) > 0 &&
+        record_key_normalise(RECORD_KEY_MESSAGE_ID, original->message_id, room, &message_id)) {
+        keys = archive_query_add(keys, archive_query_key(RECORD_KEY_MESSAGE_ID, message_id));
+    }
+    return archive_query_all(json_pack("[o,o]", archive_query_any(keys),
+                                       archive_query_period(message_arrival_ms(original), 0)));
+}
+
+/* The copies and hand-overs that a full list lacks, and that only the archive has. */
 static struct status add_archived(struct gathering *gathering, size_t index)
 {
     struct message_family *family = gathering->family;
     const struct message_record *original = &family->members[index]->whole;
     struct archive_link *link = archive_reach_link(gathering->reach);
-    char id[RECORD_ID_SIZE];
-    const struct slice mid = slice_of(message_record_id(original, id));
     struct record_position after = {0};
     bool has_more = true;
     while (link != NULL && has_more && !family->lacks_copies[index] &&
            is_in_time(gathering, index)) {
         struct codec_list page = {0};
-        json_t *query =
-            archive_query_all(json_pack("[o,o]", archive_query_key(RECORD_KEY_ORIGIN, mid),
-                                        archive_query_period(message_arrival_ms(original), 0)));
-        struct status status =
-            archive_query_find(link, query, after, ARCHIVE_PAGE_COUNT, &family->arena, &page);
+        struct status status = archive_query_find(link, query_successors(original), after,
+                                                  ARCHIVE_PAGE_COUNT, &family->arena, &page);
         status = failed(status) ? status : add_documents(gathering, index, page);
         if (!archive_reach_note(gathering->reach, status)) {
             break;
@@ -196,8 +224,7 @@ static struct status add_archived(struct gathering *gathering, size_t index)
             after = ((const struct archive_hit *)page.items)[page.count - 1].position;
         }
     }
-    family->lacks_copies[index] |=
-        has_more || message_count_relations(original, MESSAGE_HANDED_TO) > 0;
+    family->lacks_copies[index] |= has_more;
     return archive_reach_check(gathering->reach);
 }
 
@@ -246,6 +273,7 @@ static struct status gather(struct gathering gathering, const struct message_sto
         status = is_in_time(&gathering, i) ? add_successors(&gathering, i) : OK;
         family->is_cut |= family->lacks_copies[i];
     }
+    tdestroy(gathering.known, keep_member);
     return status;
 }
 
@@ -253,7 +281,7 @@ struct status message_copies_gather(struct store *store, struct archive_reach *r
                                     const struct message_story *story, uint64_t end_at_ms,
                                     struct message_family *out)
 {
-    return gather((struct gathering){store, reach, end_at_ms, SIZE_MAX, out, 0}, story);
+    return gather((struct gathering){store, reach, end_at_ms, SIZE_MAX, out, 0, NULL}, story);
 }
 
 struct status message_copies_follow(struct store *store, struct archive_reach *reach,
@@ -261,8 +289,8 @@ struct status message_copies_follow(struct store *store, struct archive_reach *r
                                     struct message_family *out)
 {
     const struct message_record *records[MESSAGE_FAMILY_MAX];
-    const struct status status =
-        gather((struct gathering){store, reach, end_at_ms, MESSAGE_FAMILY_MAX, out, 0}, story);
+    const struct status status = gather(
+        (struct gathering){store, reach, end_at_ms, MESSAGE_FAMILY_MAX, out, 0, NULL}, story);
     if (failed(status)) {
         return status;
     }

@@ -22,6 +22,7 @@
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
+#include "protocol/roster.h"
 #include "protocol/sighting.h"
 #include "protocol/table_rows.h"
 
@@ -85,6 +86,28 @@ static void cut_results(union list_of_record_result *list)
     }
 }
 
+/* The recipients who were asked for get results of their own, with a time only if it is theirs. The others' deliveries
+ * have none, for most of their times are unknown. */
+static union list_of_record_result results_apart(union delivery_list all, size_t asked,
+                                                 struct arena *arena)
+{
+    for (size_t i = 0; i < all.count; i++) {
+        struct delivery *one = &all.items[i];
+        if (!roster_outcome_is_dated(&one->outcome) || (i >= asked && delivery_has_arrived(one))) {
+            one->at_ms = 0;
+        }
+    }
+    const union list_of_record_result own =
+        delivery_results((union delivery_list){{all.items, asked}}, arena);
+    const union list_of_record_result rest =
+        delivery_results((union delivery_list){{all.items + asked, all.count - asked}}, arena);
+    struct record_result *both = arena_alloc(arena, own.count + rest.count, sizeof *both);
+    for (size_t i = 0; i < own.count + rest.count; i++) {
+        both[i] = i < own.count ? own.items[i] : rest.items[i - own.count];
+    }
+    return (union list_of_record_result){{both, own.count + rest.count}};
+}
+
 /* A row has no roster. Its results count all recipients, and its lists begin with those that were
  * asked for. */
 static void shorten(const struct search_terms *terms, struct rpc_record *row,
@@ -94,12 +117,19 @@ static void shorten(const struct search_terms *terms, struct rpc_record *row,
     struct message_outcome *outcomes = arena_alloc(arena, deliveries.count, sizeof *outcomes);
     struct slice *recipients = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
     const size_t asked = put_asked_first(terms, deliveries);
+    /* If all was over within minutes, one time is good for everybody. */
+    const bool has_one_time =
+        record_result_times_agree(message_arrival_ms(record), record->last_ms);
     for (size_t i = 0; i < deliveries.count; i++) {
         outcomes[i] = deliveries.items[i].outcome;
+        outcomes[i].at_ms =
+            has_one_time || roster_outcome_is_dated(&outcomes[i]) ? outcomes[i].at_ms : 0;
     }
     record->outcomes = (union list_of_message_outcome){{outcomes, deliveries.count}};
     record->roster = (struct slice){0};
-    row->results = delivery_results(deliveries, arena);
+    row->results = has_one_time || asked == 0 || asked == ASKED_MAX
+                       ? delivery_results(deliveries, arena)
+                       : results_apart(deliveries, asked, arena);
     cut_results(&row->results);
     (void)message_outcomes_cut_after(record, asked);
     record->recipients = (union codec_texts){.items = recipients};
@@ -177,6 +207,7 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
 {
     struct arena arena = {0};
     confirm_actions(&row->record, &arena);
+    const struct message_record whole = row->record;
     if (row->record.roster.size > 0) {
         shorten(page->terms, row, deliveries, &arena);
     } else {
@@ -195,7 +226,10 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     record_add_caption(&row->record, &arena);
     row->record.cut |= lacks_history;
     if (page->tells_history) {
-        row->steps = message_steps(row, &arena);
+        struct rpc_record with_all = *row;
+        with_all.record.outcomes = whole.outcomes;
+        with_all.record.roster = whole.roster;
+        row->steps = message_steps(&with_all, &arena);
     }
     buffer_clear(&page->scratch);
     if (!failed(status)) {

@@ -98,13 +98,13 @@ static struct slice why_of(struct cli *cli, const struct rpc_step *step)
                : join(cli, why, " ", record_text(cli, "(%.*s)", SLICE_ARG(tls)));
 }
 
-/* By time; what happened at once stays as it is. */
+/* By time, and those without one last. What happened at once stays as it is. */
 static int compare_steps(const void *left, const void *right)
 {
     const struct step *l = left;
     const struct step *r = right;
     if (l->at_ms != r->at_ms) {
-        return l->at_ms < r->at_ms ? -1 : 1;
+        return l->at_ms - 1 < r->at_ms - 1 ? -1 : 1;
     }
     return l < r ? -1 : l > r;
 }
@@ -294,8 +294,23 @@ static int show_stories(struct cli *cli, const struct rpc_message *asked,
         (void)fputs(first > 0 ? "\n" : "", stdout);
         exit_code = show_story(cli, asked, &rows[first], end - first, records->export_unused);
     }
+    bool is_cut = false;
+    for (size_t i = 0; i < count; i++) {
+        is_cut |= rows[i].record.cut && rows[i].record.mid == asked->mid;
+    }
+    if (is_cut) {
+        (void)fflush(stdout);
+        (void)fputs("Some details or steps were too long or too many to keep, such as the times of "
+                    "a large mailing.\n",
+                    stderr);
+    }
     if (records->more) {
-        cli_notes_more(cli, "Not all related messages are shown.");
+        const struct slice advice =
+            record_text(cli,
+                        "Not all related messages are shown. To list the copies: muster records "
+                        "search origin:%llu appliance:%.*s",
+                        (unsigned long long)rows->record.mid, SLICE_ARG(rows->record.serial));
+        cli_notes_more(cli, output_safe(&cli->arena, advice));
     }
     return exit_code;
 }

@@ -18,6 +18,17 @@
 
 #include "protocol/record.h"
 
+/* Whether an outcome of a record with a roster has a time of its own. One that only the roster tells of, even if it is
+ * listed, stands at the record's last line, or at its first while it is open. That is only a bound. */
+static inline bool roster_outcome_is_dated(const struct message_outcome *outcome)
+{
+    return outcome->response.size + outcome->host.size > 0;
+}
+
+/* Whether it is a delivery that is known to have come long after the message. */
+bool roster_outcome_is_late(const struct message_record *record,
+                            const struct message_outcome *outcome);
+
 /* Whether the text is a roster within its limits. An empty one is. */
 bool roster_is_valid(struct slice text);
 

@@ -67,15 +67,15 @@ function stepText(step: MessageStep, record: MessageRecord): string {
 /* The steps of the message, and of its originals and copies. */
 function Timeline({ of, family }: { of: StoredRecord; family: StoredRecord[] }) {
   const lines = family.flatMap(({ record, steps = [] }) => steps.map(step => ({ record, step })));
-  lines.sort((a, b) => Date.parse(a.step.at ?? '') - Date.parse(b.step.at ?? ''));
-  const hasOneDay = new Set(lines.map(({ step }) => new Date(step.at ?? '').toDateString())).size === 1;
+  /* A step that counts the recipients of a large mailing may have no time. */
+  const placeOf = ({ at }: MessageStep) => (at ? Date.parse(at) : Number.MAX_SAFE_INTEGER);
+  lines.sort((a, b) => placeOf(a.step) - placeOf(b.step));
+  const hasOneDay = new Set(lines.flatMap(({ step }) => (step.at ? [new Date(step.at).toDateString()] : []))).size === 1;
   return (
     <ul class="tl">
       {lines.map(({ record, step }) => (
         <li>
-          <span class="dim">
-            <Moment at={step.at} seconds dated={!hasOneDay} />
-          </span>
+          <span class="dim">{step.at && <Moment at={step.at} seconds dated={!hasOneDay} />}</span>
           <span>
             {record.mid !== of.record.mid && <span class="dim">MID {record.mid}: </span>}
             {plain(stepText(step, record), 1000)}
