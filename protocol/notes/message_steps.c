@@ -264,18 +264,23 @@ static void add_relations(struct steps *steps)
 
 /* ---- Large mailings ---- */
 
+static enum message_disposition disposition_of(const struct message_outcome *outcome)
+{
+    enum message_disposition disposition = MESSAGE_PENDING;
+    (void)message_disposition_parse(outcome->disposition, &disposition);
+    return disposition;
+}
+
 /* A delay, a bounce, a rejection or a late delivery that is this recipient's own. */
 static bool has_news(const struct message_record *record, const struct message_outcome *outcome)
 {
-    switch (disposition_of_name(outcome->disposition)) {
-    case MESSAGE_PENDING:
-    case MESSAGE_FINISHED:
-    case MESSAGE_BOUNCED:
-    case MESSAGE_REJECTED:
+    const enum message_disposition own = disposition_of(outcome);
+    if (own == MESSAGE_PENDING || own == MESSAGE_FINISHED || own == MESSAGE_BOUNCED ||
+        own == MESSAGE_REJECTED) {
         return outcome->response.size > 0 &&
                !slice_equal(outcome->response, record->overall.response);
-    default: return roster_outcome_is_late(record, outcome);
     }
+    return roster_outcome_is_late(record, outcome);
 }
 
 static bool has_past(const struct steps *steps, const struct message_outcome *outcome)
@@ -324,7 +329,7 @@ static void summarise_outcomes(struct steps *steps)
         if (kept->count < most && (has_news(record, &one) || has_past(steps, &one))) {
             kept->items[kept->count++] = one;
         } else {
-            join_crowd(&crowds[disposition_of_name(one.disposition)], &one);
+            join_crowd(&crowds[disposition_of(&one)], &one);
         }
     }
     for (struct crowd *crowd = crowds; crowd < crowds + MESSAGE_DISPOSITION_COUNT; crowd++) {

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "protocol/record_email.h"
 #include "protocol/record_removals.h"
 #include "protocol/roster.h"

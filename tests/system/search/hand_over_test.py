@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import csv
 import itertools
 import json
 import os
@@ -11,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines, scan_lines, stamped, verdict_line
@@ -212,11 +214,55 @@ def test_the_leader_changes_between_the_halves(world: World) -> None:
     assert mids(home, "class:mail") == [11, 21, 31, 41]
 
 
-def test_the_second_half_comes_after_a_restore(world: World) -> None:
-    cluster = Cluster(world, 1)
+SLOW = {"p120x": 3, "p130x": 5, "p140x": 6}
+
+
+def send_newsletter(feed: Feed) -> None:
+    """150 get it at once. Three mailboxes are full each hour, until the hour in SLOW."""
+    def done(rids: list[int]) -> str:
+        return (f"New SMTP DCID 9 interface 192.0.2.10 address 192.0.2.9 port 25\n"
+                f"Message done DCID 9 MID 90 to RID {rids}\nMID 90 RID {rids} Response 'ok'\n")
+
+    feed.mail("NEWS", came(90, "198.51.100.7", "".join(
+        f"MID 90 ICID 90 RID {rid} To: <p{rid}x@corp.example>\n" for rid in range(1, 153))
+        + done([rid for rid in range(153) if f"p{rid}x" not in SLOW])).replace("Message finished MID 90 done\n", ""))
+    for hour in range(1, 7):
+        feed.mail("NEWS", "".join(
+            done([int(name[1:-1])]) if hour == last else f"Delayed: DCID 9 MID 90 to RID {name[1:-1]} - 452 Full\n"
+            for name, last in SLOW.items() if hour <= last), START_S + 3600 * hour)
+
+
+def check_newsletter(node: Node) -> None:
+    row, = node.call("records.show", {"mid": 90})["records"]
+    steps = [(one["who"], one["what"], one.get("at_ms") and (one["at_ms"] // 1000 - START_S) / 3600 or None)
+             for one in row["steps"][1:]]
+    assert steps.pop() == ("ann@corp.example and 149 more", "delivered", None)
+    assert sorted(steps) == sorted((f"{name}@corp.example", "delivered" if hour == last else "pending", hour)
+                                   for name, last in SLOW.items() for hour in range(1, last + 1))
+    last = list(csv.DictReader(node.muster("-o", "csv", "records", "show", "90").splitlines()))[-1]
+    assert (last["TIME"], last["WHO"]) == ("", "ann@corp.example and 149 more")
+
+    def told(name: str) -> tuple[str, int]:
+        result = node.call("delivery.search", {"to": f"{name}@corp.example"})["messages"][0]["results"][0]
+        return result["what"]["text"], result.get("at_ms", 0) // 1000
+    assert told("p1x") == ("Delivered to p1x@corp.example", START_S)
+    assert told("p130x") == ("Delivered to p130x@corp.example after 5 hours", START_S + 5 * 3600)
+    assert told("p140x") == ("Delivered to p140x@corp.example after 6 hours", START_S + 6 * 3600)
+    text, at_s = told("p110x")
+    assert text.startswith("Delivered to p110x@corp.example") and "after" not in text and at_s == 0
+
+
+def test_the_second_half_comes_after_a_restore(world: World, cloud: Cloud) -> None:
+    """The interim records of a large mailing are exported, restored and undone, too."""
+    cluster = Cluster(world, 1, cloud)
     cluster.form()
     node = cluster.leader()
-    wait_for("the cluster has its level", lambda: node.status()["level"] >= 7, 30, PASSING)
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 9, 30, PASSING)
+    cluster.add_credentials()
+    cluster.register()
+    send_newsletter(Feed(node))
+    check_newsletter(node)
+    wait_for("each revision is exported", lambda: cluster.export()["delivered"] == 7, 60, PASSING)
     path, key = (os.path.join(world.directory, name) for name in ("snapshot", "key"))
     Feed(node).mail(*halves(10)[0])
     node.muster("cluster", "recovery-key", key)
@@ -228,7 +274,10 @@ def test_the_second_half_comes_after_a_restore(world: World) -> None:
     node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
     for log in [*halves(20), halves(10)[1]]:
         Feed(node).mail(*log)
-    assert mids(node, "class:mail") == [11, 21]
+    check_newsletter(node)
+    assert mids(node, "class:mail") == [11, 21, 90]
+    node.muster("records", "undo", "--serial=NEWS", "--stored-since=2h", "--live", "--yes")
+    assert (mids(node, "class:mail"), mids(node, "to:p140x@corp.example")) == ([11, 21], [])
 
 
 def test_a_large_mailing(node: Node, feed: Feed) -> None:
@@ -306,7 +355,9 @@ def test_releases_share_a_revision(node: Node, feed: Feed) -> None:
     copies = {mid: names[mid] for mid in range(2, 62)}
     done = feed.run("--serial", "MX", "--timezone", "UTC", "-o", "json", "-", text=releases(copies))
     summary = json.loads(done.stdout)
-    assert (summary["records"], summary["accepted"], summary["duplicates"]) == (120, 60 + 32, 28)
+    assert (summary["records"], summary["accepted"], summary["duplicates"]) == (120, 120, 0)
+    again = feed.run("--serial", "MX", "--timezone", "UTC", "-o", "json", "-", text=releases(copies))
+    assert json.loads(again.stdout)["accepted"] == 0
     feed.mail("MX", held_spam(names))
     for mid in (2, 33, 34, 60, 61):
         assert states(node, copies[mid]) == [(mid, "delivered")]

@@ -9,11 +9,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/email_danger.h"
 #include "base/text.h"
 #include "consensus/consensus.h"
 #include "message_merge.h"
 #include "message_story.h"
+#include "protocol/record_removals.h"
 #include "protocol/roster.h"
+#include "record_revision.h"
+#include "revision_walk.h"
 #include "second_copy.h"
 #include "store/command.h"
 #include "store/selection.h"
@@ -1176,6 +1180,129 @@ static void test_large_mailing_in_any_order(void **state)
     }
 }
 
+/* A fragment, some minutes after the mailing began, in which person 0 is tried again. */
+static struct message_record retry_at(uint64_t minutes)
+{
+    struct message_outcome *outcome = arena_alloc(&arena, 1, sizeof *outcome);
+    *outcome = (struct message_outcome){.disposition = slice_of("pending"),
+                                        .response = slice_of("4.2.2 Mailbox full"),
+                                        .at_ms = MAILING_MS + minutes * MINUTE_MS};
+    return part(outcome->at_ms, outcome, 1);
+}
+
+/* Returns its revision, and whether that has the key of the address. */
+static struct record_view store_part(struct message_record record, struct slice address)
+{
+    const struct record_query to = {.keys = {{RECORD_KEY_RECIPIENT, address}}, .key_count = 1};
+    const struct story_query query = {.kind = RECORD_MESSAGE,
+                                      .serial = slice_of("S"),
+                                      .id = slice_of("5"),
+                                      .below = record.revision + 1,
+                                      .fits = &to};
+    struct record_view view;
+    (void)store_all(&record, 1);
+    CHECK_OK(store_earlier(fixture.store, &arena, &query, &view));
+    CHECK_U64(view.revision, record.revision);
+    return view;
+}
+
+/* Its last revision, of the second minute, is an interim record. */
+static void store_retried_mailing(struct mailing *mailing)
+{
+    open_at_level(STORE_LEVEL);
+    begin_mailing(mailing, 1);
+    (void)store_all(mailing->told, 1);
+    (void)store_part(retry_at(1), mailing->now[0].recipient);
+    CHECK(store_part(retry_at(2), mailing->now[0].recipient).interim != 0);
+}
+
+static void test_interim_record_has_the_keys_of_its_news(void **state)
+{
+    static struct mailing mailing;
+    (void)state;
+    store_retried_mailing(&mailing);
+    struct message_record record = retry_at(2);
+    record.revision++;
+    record.outcomes.items->rid = 1;
+    struct record_view view = store_part(record, mailing.now[1].recipient);
+    CHECK(view.interim != 0 && view.fits);
+
+    char room[REMOVAL_SIZE + 1];
+    for (size_t i = 1; i <= 2; i++) {
+        record = part(MAILING_MS + (2 + i) * MINUTE_MS, NULL, 0);
+        record.removals = removal_of(mailing.now[PEOPLE / 2 + i].recipient, room);
+        view = store_part(record, mailing.now[PEOPLE / 2 + i].recipient);
+        CHECK(view.fits && (i == 1 || view.interim != 0));
+    }
+    CHECK(!store_part(retry_at(5), mailing.now[PEOPLE / 2].recipient).fits);
+
+    struct slice verdict = slice_of("a line that gives no key");
+    record = part(MAILING_MS + 6 * MINUTE_MS, NULL, 0);
+    record.verdicts = (union codec_texts){{&verdict, 1}};
+    CHECK(store_part(record, mailing.now[PEOPLE / 2].recipient).fits);
+    close_store();
+}
+
+static void test_mark_after_interim_record_is_not_exported(void **state)
+{
+    static struct mailing mailing;
+    (void)state;
+    store_retried_mailing(&mailing);
+    struct message_lookalike mark = {.domain = slice_of("example.com"),
+                                     .version = 1,
+                                     .imitated = slice_of("exanple.com"),
+                                     .how = slice_of("changed")};
+    struct message_record record = part(MAILING_MS + 2 * MINUTE_MS, NULL, 0);
+    record.revision++;
+    record.lookalikes = (union list_of_message_lookalike){{&mark, 1}};
+    struct record_view view = store_part(record, mailing.now[0].recipient);
+    CHECK_OK(record_revision_screen(fixture.store, &(struct codec_list){&view, 1}));
+    CHECK_U64(view.fate, RECORD_SCREENED);
+    close_store();
+}
+
+static void test_other_message_between_base_and_interim_record(void **state)
+{
+    static struct mailing mailing;
+    (void)state;
+    store_retried_mailing(&mailing);
+    struct message_record other = arrival(MAILING_MS + MINUTE_MS + 50000);
+    other.sender = slice_of("other@example.net");
+    other.complete = other.finished = true;
+    (void)store_all(&other, 1);
+    struct revision_reader reader = {
+        .store = fixture.store, .arena = &arena, .read_size_max = SIZE_MAX};
+    struct revision_walk walk;
+    struct message_record read;
+    revision_walk_init(&walk, &reader, mailing.told, MESSAGE_PARTS_MAX);
+    walk.query.below = MAILING_MS + 2 * MINUTE_MS + 1;
+    CHECK_OK(revision_walk_next(&walk, &read));
+    CHECK(walk.interim != 0);
+    CHECK_SLICE(read.roster, mailing.told->roster);
+    CHECK_OK(revision_walk_next(&walk, &read));
+    CHECK_SLICE(read.sender, other.sender);
+    close_store();
+}
+
+/* The cluster has all mail from some day on. */
+static void test_release_is_refused_if_the_archive_may_know_more(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record held = arrival(MAILING_MS);
+    (void)store_all(&held, 1);
+    CHECK_OK(store_flush(fixture.store));
+    for (size_t is_old = 0; is_old <= 1; is_old++) {
+        struct archive_reach reach = {.status = fail(STATUS_UNREACHABLE, "it is down")};
+        struct danger danger;
+        reach.complete_from_ms[ARCHIVE_MAIL] = is_old ? MAILING_MS + DAY_MS : MAILING_MS - DAY_MS;
+        CHECK_OK(email_danger_read(fixture.store, &reach, &held, &danger));
+        CHECK_U64(danger.is_unchecked, is_old);
+        CHECK_U64(danger_bars_release(danger), is_old);
+    }
+    close_store();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -1211,6 +1338,10 @@ int main(void)
         cmocka_unit_test(test_invalid_record_has_no_draft),
         cmocka_unit_test(test_large_mailing_stores_what_has_changed),
         cmocka_unit_test(test_large_mailing_in_any_order),
+        cmocka_unit_test(test_interim_record_has_the_keys_of_its_news),
+        cmocka_unit_test(test_mark_after_interim_record_is_not_exported),
+        cmocka_unit_test(test_other_message_between_base_and_interim_record),
+        cmocka_unit_test(test_release_is_refused_if_the_archive_may_know_more),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
