@@ -31,6 +31,10 @@
 /* Of a large mailing. Its roster has every delivery but no text of a failure, so failures get the rest. */
 #define DELIVERY_DETAILS_SIZE_MAX ((size_t)16 << 10)
 #define DELIVERIES_SIZE_MAX ((size_t)22 << 10)
+#define LATE_DELIVERIES_SIZE_MAX ((size_t)26 << 10)
+
+/* Delays of a recipient that still count: the last reason, and the line with the next attempt. */
+#define DELAYS_KEPT 2U
 
 /* The extra facts have room for an address, a delivery and a removal for each recipient that a roster holds. */
 #define EXTRA_SIZE_MAX ((size_t)3 << 19)
@@ -318,6 +322,50 @@ static uint64_t count_cut_alias(const struct mail_event *event)
                                                                                            : 0;
 }
 
+static bool is_delay_of(const struct mail_fact *fact, struct slice rids)
+{
+    return fact->kind == MAIL_DELAYED && slice_equal(fact->more, rids);
+}
+
+/* Drop the delays of these recipients that later ones have replaced. Returns whether they have any. */
+static bool drop_old_delays(struct mail_facts *facts, struct slice rids)
+{
+    struct mail_fact fact;
+    size_t count = 0;
+    for (struct slice rest = buffer_slice(&facts->bytes); mail_facts_next(&rest, &fact);) {
+        count += is_delay_of(&fact, rids);
+    }
+    if (count <= DELAYS_KEPT) {
+        return count > 0;
+    }
+    struct slice rest = buffer_slice(&facts->bytes);
+    facts->bytes.size = 0;
+    for (struct slice own = rest; mail_facts_next(&rest, &fact); own = rest) {
+        if (count > DELAYS_KEPT && is_delay_of(&fact, rids)) {
+            count--;
+        } else {
+            memmove(facts->bytes.data + facts->bytes.size, own.data, own.size - rest.size);
+            facts->bytes.size += own.size - rest.size;
+        }
+    }
+    return true;
+}
+
+/* The prompt deliveries of a large mailing fill its room. A full mailbox must still have each retry, and its end. */
+static bool pack_retry(struct mail_facts *facts, struct fact_header *header,
+                       const struct slice texts[TEXTS])
+{
+    const size_t size = packed_size(texts);
+    const bool is_end = header->kind == MAIL_DELIVERED || header->kind == MAIL_RESPONSE;
+    if (!facts->is_large || !(is_end || header->kind == MAIL_DELAYED) || !facts->has_delays ||
+        has_room(facts, header, texts, size) || !drop_old_delays(facts, texts[1]) || !is_end ||
+        facts->bytes.size - facts->extra_size + size > LATE_DELIVERIES_SIZE_MAX) {
+        return false;
+    }
+    append(facts, header, texts);
+    return true;
+}
+
 void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
@@ -357,7 +405,10 @@ void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
         .kind = (uint8_t)event->kind,
         .flag = event->flag,
     };
-    pack(facts, &header, texts);
+    if (!pack_retry(facts, &header, texts)) {
+        pack(facts, &header, texts);
+    }
+    facts->has_delays |= event->kind == MAIL_DELAYED;
     buffer_release(&plain);
 }
 

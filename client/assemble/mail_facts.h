@@ -35,12 +35,13 @@ struct mail_facts {
     uint64_t inherited_count; /* Recipients of the message that this one was rewritten from. */
     uint64_t rid_end;         /* Above the highest number of a recipient. */
     size_t extra_size;        /* Bytes of the extra facts. */
-    bool is_large;            /* A recipient has a number that no outcome may be listed for. */
-    bool cut;                 /* A fact, or a part of one, did not fit. */
-    bool lacks_remediations;  /* Then a fact says MESSAGE_REMEDIATIONS_CUT. */
-    bool has_rejections;      /* Of single recipients. */
-    bool has_scan;            /* A scanner said something. */
-    bool has_other;           /* Something else did. */
+    bool has_delays;
+    bool is_large;           /* A recipient has a number that no outcome may be listed for. */
+    bool cut;                /* A fact, or a part of one, did not fit. */
+    bool lacks_remediations; /* Then a fact says MESSAGE_REMEDIATIONS_CUT. */
+    bool has_rejections;     /* Of single recipients. */
+    bool has_scan;           /* A scanner said something. */
+    bool has_other;          /* Something else did. */
 };
 
 /* Add what an event said at `at_ms`, with its texts cut to what a record holds. */

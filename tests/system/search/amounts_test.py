@@ -102,6 +102,17 @@ def test_a_bounce_hides_no_late_part_of_a_mailing(node: Node) -> None:
          at(200, "Bounced: DCID 3 MID 1 to RID 300 - 5.1.0 - Unknown address error ('550', ['5.1.1 No']) []", ends(1)))
     finds(node, {"delay:100m": [1], "delay:>100m": [], "delay:<1m": []})
 
+    # The prompt deliveries and the retries are more than a feed keeps of one message.
+    def done(rid: int) -> list[str]:
+        return [f"Message done DCID 4 MID 2 to RID [{rid}]", f"MID 2 RID [{rid}] Response 'ok'"]
+
+    feed(node, at(0, *arrives(2, 500), *(line for rid in range(500) if rid != 321 for line in done(rid))),
+         *(at(minute, "Delayed: DCID 5 MID 2 to RID 321 - 452 4.2.2 Mailbox full") for minute in range(1, 100)),
+         at(100, *done(321), ends(2)))
+    steps = node.call("records.show", {"mid": 2})["records"][0]["steps"]
+    assert [(one["who"], one["what"], one.get("at_ms", 0)) for one in steps[-2:]] == [
+        ("u321@far.test", "delivered", (START_S + 6000) * 1000), ("u0@far.test and 498 more", "delivered", 0)]
+
 
 @pytest.mark.parametrize("original_ends_first", (True, False))
 def test_the_copies_of_a_split_email_have_all_its_recipients(node: Node, original_ends_first: bool) -> None:

@@ -239,8 +239,8 @@ def check_newsletter(node: Node) -> None:
     assert steps.pop() == ("ann@corp.example and 149 more", "delivered", None)
     assert sorted(steps) == sorted((f"{name}@corp.example", "delivered" if hour == last else "pending", hour)
                                    for name, last in SLOW.items() for hour in range(1, last + 1))
-    last = list(csv.DictReader(node.muster("-o", "csv", "records", "show", "90").splitlines()))[-1]
-    assert (last["TIME"], last["WHO"]) == ("", "ann@corp.example and 149 more")
+    last = list(csv.reader(node.muster("-o", "csv", "records", "show", "90").splitlines()))[-1]
+    assert last[:4] == ["", "90", "ann@corp.example and 149 more", "delivered"]
 
     def told(name: str) -> tuple[str, int]:
         result = node.call("delivery.search", {"to": f"{name}@corp.example"})["messages"][0]["results"][0]
