@@ -276,6 +276,7 @@ def test_the_second_half_comes_after_a_restore(world: World, cloud: Cloud) -> No
         Feed(node).mail(*log)
     check_newsletter(node)
     assert mids(node, "class:mail") == [11, 21, 90]
+    node.muster("cluster", "resume", "--yes")
     node.muster("records", "undo", "--serial=NEWS", "--stored-since=2h", "--live", "--yes")
     assert (mids(node, "class:mail"), mids(node, "to:p140x@corp.example")) == ([11, 21], [])
 
