@@ -38,7 +38,7 @@ static struct slice server_answer(struct slice logged, struct arena *arena)
     return slice_of(answer);
 }
 
-/* The list stays in the order of time, and what happened at once in the order of adding. Steps without a time are last. */
+/* The list stays in the order of time, and what happened at once in the order of adding. Undated steps are last. */
 static void add_step(struct steps *steps, struct rpc_step step)
 {
     size_t i = steps->list.count++;

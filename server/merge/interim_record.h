@@ -1,8 +1,8 @@
 /*
  * Interim records: a retry or a release for one recipient does not store a large mailing's roster and keys again.
  *
- * If a part changes no search key, no verdict and no address of the roster, its revision is an *interim record*. That is
- * the merged message, but its roster has only the lines that differ from its *base*, the last revision with a whole one.
+ * If a part changes no search key, verdict or address of the roster, its revision is an *interim record*. That is the
+ * merged message, but its roster has only the lines that differ from its *base*, the last revision with a whole one.
  * It has the keys of only those recipients whom it has news of, so that `records follow` finds it. The base stays the
  * current record, for its keys are still right.
  *

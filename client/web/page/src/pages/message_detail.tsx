@@ -47,7 +47,8 @@ function originRows(record: MessageRecord): Row[] {
 const answeredSteps = ['pending', 'bounced', 'moved'];
 
 function stepText(step: MessageStep, record: MessageRecord): string {
-  const { what, who, by, peer, tls = [], response, note, mid, serial } = step;
+  const { what, by, peer, tls = [], response, note, mid, serial } = step;
+  const who = step.who?.replace(/ and (\d+) more$/, (_, n) => ` ${t('and_more', { n: Number(n) })}`);
   const protocols = tls.map(one => (one === 'none' || one === 'not_logged' ? t(`tls_${one}`) : one)).join(' / ');
   const isCopy = related(record, 'rewritten_from') || related(record, 'split_from');
   if (what === 'began' || what === 'seen') {
@@ -70,12 +71,12 @@ function Timeline({ of, family }: { of: StoredRecord; family: StoredRecord[] }) 
   /* A step that counts the recipients of a large mailing may have no time. */
   const placeOf = ({ at }: MessageStep) => (at ? Date.parse(at) : Number.MAX_SAFE_INTEGER);
   lines.sort((a, b) => placeOf(a.step) - placeOf(b.step));
-  const hasOneDay = new Set(lines.flatMap(({ step }) => (step.at ? [new Date(step.at).toDateString()] : []))).size === 1;
+  const days = new Set(lines.flatMap(({ step }) => (step.at ? [new Date(step.at).toDateString()] : [])));
   return (
     <ul class="tl">
       {lines.map(({ record, step }) => (
         <li>
-          <span class="dim">{step.at && <Moment at={step.at} seconds dated={!hasOneDay} />}</span>
+          <span class="dim">{step.at && <Moment at={step.at} seconds dated={days.size > 1} />}</span>
           <span>
             {record.mid !== of.record.mid && <span class="dim">MID {record.mid}: </span>}
             {plain(stepText(step, record), 1000)}
