@@ -15,13 +15,14 @@ FLUSH_AFTER_S = 600
 
 
 def later_events(gateway: Appliance, site: pathlib.Path) -> collections.Counter[str]:
-    """By MID: how often its lines go on after its end, or after a pause in which it is stored as it is."""
+    """By MID: how often its lines go on after its end, a delay, or a pause in which it is stored as it is."""
     counts: collections.Counter[str] = collections.Counter()
     open_until: dict[str, float] = {}
     for at, text in syslog_relay.messages_of(gateway, site / "mail"):
         for mid in set(re.findall(r"(?:MID|Message) (\d+)", text)):
             counts[mid] += mid in open_until and at >= open_until[mid]
-            open_until[mid] = at if "Message finished" in text else at + FLUSH_AFTER_S
+            pause_s = 1 if "Delayed: " in text or " pending till " in text else FLUSH_AFTER_S
+            open_until[mid] = at if "Message finished" in text else at + pause_s
     return counts
 
 
